@@ -58,6 +58,10 @@ class Trade implements TableChange {
 		private readonly mail: Mail,
 	) {}
 
+	public readonly refresh = (): void => {
+		for (const { session } of this.hosts) session!.completeData();
+	};
+
 	public readonly run = (extras: Extras): boolean => {
 		const { hosts, mail, change } = this;
 		const { platform } = this.library;
@@ -156,9 +160,9 @@ function runTrade(
 	// Wait before the profiles are reserved, so that a partner stays free for other trades.
 	if (isActive() && !Cooldown.wait(cooldownsOf(hosts))) return "busy";
 	if (!isActive()) return "ended";
-	for (const { session } of hosts) session!.completeData();
 	const mail = new Mail(library.platform);
 	const tables = new Trade(library, hosts, change, mail);
+	tables.refresh();
 	// Mock records need no commit, since a crash loses all of them together.
 	const durable = hosts.filter(({ context }) => context.driver.raw.live() !== undefined);
 	if (durable.isEmpty()) {

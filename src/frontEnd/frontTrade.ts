@@ -7,11 +7,14 @@ import { awaitStart } from "../transaction/backpressure";
 import { Coordinator } from "../transaction/coordinator";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { behindStuck, busy, keptProblem } from "../transaction/txErrors";
-import { mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
+import { firstClosed, mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
+import { MOMENT_SECONDS } from "../util/timing";
 import { FrontSession } from "./frontSession";
 
-/** The drop-in's side of a trade that changes the game's own tables. None of the functions may yield. */
+/** The drop-in's side of a trade that changes the game's own tables. Only `refresh` may yield. */
 export interface TableChange {
+	/** Lets the game copy its state into the tables. Called if the trade had to wait, since they may be outdated. */
+	readonly refresh: () => void;
 	/**
 	 * Runs the game's function and stages each participant's new data. Returns false, with the tables restored, if the
 	 * trade is cancelled or rejected. May throw.
@@ -44,8 +47,12 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 	const { platform } = context.store;
 	const extras = new Extras(platform, context.markers);
 	const commit = (): Result<FrontOutcome> => {
+		const began = platform.clock();
 		const waited = awaitStart(platform, sides);
 		if (!waited.success) return waited;
+		if (platform.clock() - began > MOMENT_SECONDS) change.refresh();
+		const closed = firstClosed(sides);
+		if (closed !== undefined) return err(closed);
 		if (backlogOf(platform).isStuck()) return err(behindStuck(participants[0]));
 		if (!change.run(extras)) return ok({ kind: "stopped" });
 		const [sender] = participants;

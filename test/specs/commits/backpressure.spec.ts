@@ -241,6 +241,26 @@ export = () => {
 		});
 	});
 
+	for (const yields of [false, true]) {
+		it(`a TradeAsync that has waited fires ${yields ? "a yielding " : ""}OnSave again, and sees no spent coins`, () => {
+			onSquare((square, lobby) => {
+				const store = lobby.run(() => create(lobby.server.platform).New("Wallets", { coins: 0 }));
+				const payer = lobby.run(() => store.StartSessionAsync("Payer"));
+				let coins = 100;
+				payer.OnSave.Connect(() => {
+					if (yields) lobby.server.task.wait();
+					payer.Data.coins = coins;
+				});
+				square.congest();
+				const call = lobby.start(() => store.TradeAsync([payer], () => payer.Data.coins >= 100)[1]);
+				lobby.world.wait(0.2);
+				coins = 0;
+				lobby.world.wait(10);
+				expect(call.answer).to.equal("cancelled");
+			});
+		});
+	}
+
 	for (const isDependent of [false, true]) {
 		const order = isDependent ? "after the first, if it uses a coin from that one" : "in parallel with the first";
 		it(`rule E5: a frame's second TradeAsync is stored ${order}`, () => {
