@@ -55,6 +55,8 @@ type Claim = "untold" | "told" | "withdrawn" | "stopped";
 export class Presence {
 	/** A counter that increases whenever earlier reads that found no heartbeat can no longer be trusted. */
 	public epoch = 0;
+	/** When this server last sent a successful heartbeat after having none. Its locks may have been taken until then. */
+	public returnedAt = -math.huge;
 	/** When the last successful heartbeat was sent. It cannot expire before this time plus its lifetime. */
 	private beatAt?: number;
 	/** The last time at which this server's own heartbeat failed or went missing. */
@@ -171,6 +173,7 @@ export class Presence {
 			// heartbeats would be lost too, so for a while their absence is not trusted.
 			this.markBad();
 		}
+		if (sent - (this.beatAt ?? -math.huge) >= HEARTBEAT.lifetime) this.returnedAt = sent;
 		this.beatAt = sent;
 		this.watch(sent);
 		if (!this.flag() || this.claim === "told") return;

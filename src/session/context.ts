@@ -9,7 +9,7 @@ export interface SessionContext<T extends object> extends RecordContext<T> {
 	/** The option `lockTtlSeconds`. */
 	readonly ttlSeconds: number;
 	readonly trades: OpenTrades;
-	readonly handoff?: Pick<Handoff, "flag" | "reachesMemory">;
+	readonly handoff?: Handoff;
 	/** The server's write-ahead log. Undefined while handoff is off, and with `tails: false`. */
 	readonly tails?: Tails;
 	/** Set if the records are shared with ProfileStore or ProfileService. */

@@ -1,3 +1,4 @@
+import { internalsOf } from "../handoff/handoff";
 import { StoredLock } from "../record/types";
 import { Changes } from "../util/changes";
 import { HANDOFF } from "../util/timing";
@@ -125,11 +126,12 @@ export class SessionLock {
 
 	/**
 	 * Records that the lock's next holder will get `data` from the log, so that the session's end reports no loss. Does
-	 * nothing while the session is being resumed, or if no write has succeeded since {@link doubt}: another server may
-	 * then have taken the lock before `data` was logged.
+	 * nothing while the session is being resumed, or if no write has succeeded since {@link doubt} or a gap in the
+	 * heartbeats: another server may then have taken the lock before `data` was logged.
 	 */
 	private handOn(data: object): void {
-		const { writes } = this.host;
-		if (writes.sequence.lastWritten > this.doubtedAt && !writes.sequence.isAdopting()) writes.handedOn = data;
+		const { writes, context } = this.host;
+		const doubtedAt = math.max(this.doubtedAt, internalsOf(context.handoff!).presence.returnedAt);
+		if (writes.sequence.lastWritten > doubtedAt && !writes.sequence.isAdopting()) writes.handedOn = data;
 	}
 }

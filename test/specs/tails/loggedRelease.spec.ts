@@ -77,6 +77,24 @@ function released(servers: Servers, world: World) {
 
 // Rules T4a.1, T4a.4 and T4a.5: a living server whose writes fail gives its locks up through MemoryStore.
 export = () => {
+	it("a server that returns from a freeze warns of a lost edit, although it has logged the release", () => {
+		playWith({}, (lobby: Game, world) => {
+			const { profile } = lobby.join();
+			world.wait(20);
+			lobby.earn(profile, 5).unwrap();
+			lobby.server.pause();
+			// Without MemoryStore, the next server takes the expired lock and leaves the log open.
+			const other = new Game(world).attach();
+			other.server.partition("MemoryStore");
+			other.joinUntilIn(undefined, 700);
+			lobby.fault({ effect: "delay", seconds: 3 });
+			lobby.server.resume();
+			world.wait(20);
+			expect(lobby.coins()).to.equal(0);
+			expect(lobby.warned("session_lost")).to.equal(1);
+		});
+	});
+
 	for (const unsaved of [0, 4]) {
 		it(`rule T4a.3: a release that reaches the record after its logged copy is not a lost lock, with ${unsaved} coins unsaved`, () => {
 			withServers({}, (servers, world) => {
