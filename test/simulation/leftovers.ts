@@ -1,6 +1,7 @@
 import { Server } from "../../kit/cloud/server";
 import { Book, isWallet } from "./book";
 import { isPrompt } from "./judge/incidents";
+import { hasWarned } from "./judge/warnings";
 import { StoredTails, TAILS } from "./tailLog";
 
 /** A sweep finds a server within 6 min and finishes it 11 min later; a write that lands late makes it begin again. */
@@ -46,7 +47,8 @@ export function judgeClosed(book: Book): void {
 			trace.events.some(
 				({ server: name, text }) => name === server.name && (text === "pause" || text === "crash"),
 			) || trace.select({ server }).some((call) => call.fault !== undefined || !isPrompt(call, server.endedAt));
-		if (isDisturbed) continue;
+		// A server that waits for a lockless key until its end has no time to clean up. The judge checks that loss's cause.
+		if (isDisturbed || hasWarned(server, 0, "[shutdown_unflushed]")) continue;
 		const left = leftBy(server, false);
 		if (left !== undefined) book.broken(server.jobId, `${server.name} has closed, and left ${left}`);
 		else book.count("closed server left nothing");

@@ -95,7 +95,9 @@ function whyUnread(checker: CheckerContext, edit: Edit, take: Take): Exemption |
 	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXEMPTIONS.returned;
 	// The taker had read only the redo record, which the returning holder's writes have ended.
 	if (wasSilent && (edit.leftRedoAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXEMPTIONS.failedRedo;
-	if (!isSpilled && checker.trail.flushes.some((at) => at >= enteredAt && at <= take.at)) return EXEMPTIONS.missing;
+	// A replay that has only fenced the lock leaves the log to the server that removes it.
+	const readAt = take.removal?.call?.appliedAt ?? take.at;
+	if (!isSpilled && checker.trail.flushes.some((at) => at >= enteredAt && at <= readAt)) return EXEMPTIONS.missing;
 	if (!isSpilled && isReplaced(checker, edit, take)) return EXEMPTIONS.missing;
 	return !isSpilled && checker.incidentsOf(by).wasCutOff(server, decidedAt) ? EXEMPTIONS.missing : undefined;
 }

@@ -1,6 +1,7 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { patchOf } from "../../../src/data/patch";
+import { FENCED_SEQ } from "../../../src/record/shape";
 import { StoredRecord } from "../../../src/record/types";
 import { ok } from "../../../src/result";
 import { Coverage, GapCause } from "../../../src/tails/coverage";
@@ -40,6 +41,12 @@ class Stage {
 	public save(key: string, log: Array<number>, server = this.holder): void {
 		const Lock = { JobId: server.jobId, Token: server.name, Turn: 1, Seq: log.size(), Time: 0 };
 		this.write(server, key, { Data: { log }, Lock, Meta: { Turn: 1, Migrations: [] } });
+	}
+
+	/** The other server begins a replay, which fences the holder's lock. */
+	public fence(key: string): void {
+		const record = this.world.store(STORE).get<StoredRecord>(key)!;
+		this.write(this.other, key, { ...record, Lock: { ...record.Lock, Seq: FENCED_SEQ } });
 	}
 
 	public release(key: string, log: Array<number>): void {
@@ -353,6 +360,19 @@ export = () => {
 			draws(true, false, "was in the primary at", (isBlind, stage) => {
 				if (isBlind) stage.judge.blind.add(stage.other);
 				crashed(stage);
+				stage.load(A, []);
+			});
+		});
+
+		it("a redo record may be missing if MemoryStore loses it during an unfinished replay", () => {
+			draws(true, false, "was in the primary at", (isWiped, stage, world) => {
+				stage.edit();
+				stage.generation(A, [1], true);
+				stage.holder.crash();
+				world.wait(15);
+				stage.fence(A);
+				world.wait(1);
+				if (isWiped) world.services.memory.memory.flush();
 				stage.load(A, []);
 			});
 		});
