@@ -20,6 +20,8 @@ export interface QueuedCommit {
 	 */
 	stage: "queued" | "writing" | "late";
 	isStuck(): boolean;
+	/** Returns true if a redo record could protect the participants' edits once the commit is `late`. */
+	isRedoable(): boolean;
 }
 
 /** The interface through which the backlog controls one session's data. No method yields. */
@@ -92,7 +94,7 @@ export class Backlog {
 	 */
 	private readonly parked = new Map<Backlogged, Snapshot>();
 	private readonly turns: Changes;
-	/** The batch that is waiting for a commit. A timer lets it leave the queue 5 s after it was created. */
+	/** The batch that is waiting for a commit. A timer lets it leave the queue 5 to 7 s after it was created. */
 	private timed?: Batch;
 	/**
 	 * The last item, if it is a batch of this frame with only edits that commits made to their own participants in
@@ -279,7 +281,7 @@ export class Backlog {
 
 	/**
 	 * Yields until every change so far has left the queue, or was set aside to wait for a late commit. That takes at
-	 * most 5 s plus one scan of the drop-in tables.
+	 * most 7 s plus one scan of the drop-in tables.
 	 */
 	public awaitEarlier(): void {
 		this.awaitEditor();
@@ -350,7 +352,13 @@ export class Backlog {
 		if (this.timed === batch) return;
 		this.timed = batch;
 		batch.wasDelayed = true;
-		this.platform.task.delay(batch.since + COMMIT.hold - this.platform.clock(), () => {
+		const { clock, task: taskLibrary } = this.platform;
+		const queuedSeconds = math.min(clock() - batch.since, COMMIT.queuedHold - COMMIT.hold);
+		taskLibrary.delay(batch.since + COMMIT.hold - clock(), () => {
+			// Two healthy commits in a row can take over 5 s. Without a redo record, a crash could then split a transfer,
+			// so do not count the time behind the first.
+			if (this.items[0] === batch && [...this.commits].some(([, commit]) => !commit.isRedoable()))
+				taskLibrary.wait(batch.since + COMMIT.hold + queuedSeconds - clock());
 			if (this.timed === batch) this.timed = undefined;
 			// The commit that blocks `batch` may have ended in this frame, so try a normal flush before one that marks
 			// the commit `late`.

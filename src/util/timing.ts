@@ -147,6 +147,8 @@ const [LEASE, COORDINATOR] = [10, 60];
 export const COMMIT = {
 	/** Changes wait for a commit for so long at most. Without a bound, one failing key would stop all saves (rule E7). */
 	hold: 5,
+	/** The same while a redo record is impossible, if the commit has spent some of that time behind another. */
+	queuedHold: 7,
 	/** How long a write of a trade is tried, its decision, and a step of its recovery. */
 	write: 15,
 	decision: 30,

@@ -92,6 +92,49 @@ export = () => {
 		});
 	});
 
+	for (const [seconds, warnings] of [
+		[2, 0],
+		[4.5, 1],
+	]) {
+		it(`rule E7: a queued commit without a redo record is ${warnings === 0 ? "not late after 6" : "late after 7"} s`, () => {
+			playWith({}, (lobby: Game) => {
+				const square = new Square(lobby);
+				const payer = square.profiles[2];
+				const guild = lobby.run(() => lobby.driver.lockless("Guild").unwrap());
+				lobby.fault({ key: "Player_1", effect: "delay", seconds: 3.5, count: 1 });
+				lobby.fault({ key: payer.key, effect: "delay", seconds, count: 1 });
+				square.start(0);
+				const call = lobby.start(() =>
+					transaction([payer, guild], (ctx) => {
+						ctx.set(payer, { coins: -1 });
+						ctx.set(guild, { coins: 1 });
+					}),
+				);
+				lobby.world.waitUntil(() => payer.data.coins === -1);
+				lobby.earn(payer, 10).unwrap();
+				lobby.world.wait(10);
+				expect(call.answer!.unwrap()).to.equal("committed");
+				expect(lobby.warned("commit_slow")).to.equal(warnings);
+			});
+		});
+	}
+
+	it("rule E7: a queued trade gets that time too if a commit without a redo record follows it", () => {
+		playWith({}, (lobby: Game) => {
+			const square = new Square(lobby);
+			const guild = lobby.run(() => lobby.driver.lockless("Guild").unwrap());
+			lobby.fault({ key: "Player_1", effect: "delay", seconds: 3.5, count: 1 });
+			lobby.fault({ key: "Player_3", effect: "delay", seconds: 2, count: 1 });
+			square.congest();
+			const payer = square.profiles[4];
+			lobby.start(() => transaction([payer, guild], (ctx) => ctx.set(payer, { coins: -1 })));
+			lobby.world.waitUntil(() => payer.data.coins === -1);
+			lobby.earn(payer, 10).unwrap();
+			lobby.world.wait(10);
+			expect(lobby.warned("commit_slow")).to.equal(0);
+		});
+	});
+
 	it("a loop of calls in one frame is not split", () => {
 		onSquare((square, lobby) => {
 			square.start(0);

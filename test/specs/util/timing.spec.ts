@@ -67,11 +67,11 @@ const RELATIONS: ReadonlyArray<readonly [what: string, least: number, max: numbe
 	],
 	[
 		"rule E14: a closing server outwaits a commit behind a full backlog",
-		COMMIT.hold + TAILS.hold.spill,
+		COMMIT.queuedHold + TAILS.hold.spill,
 		COMMIT.closing,
 	],
 	["rule E14: and still has the time for its own flush", COMMIT.closing, SHUTDOWN.commits],
-	["rule E5: a lease outlasts the wait for a commit's turn", COMMIT.hold, COMMIT.lease],
+	["rule E5: a lease outlasts the wait for a commit's turn", COMMIT.queuedHold, COMMIT.lease],
 	["a flush outwaits every transaction", COMMIT.lease + COMMIT.coordinator, COMMIT.flushWait],
 	["a transaction outwaits another", COMMIT.coordinator, COMMIT.lockWait],
 	["rule E13: a commit outwaits a key's quota", WINDOW_SECONDS, COMMIT.keyQuota],
