@@ -73,6 +73,8 @@ export class Page {
 	private fence?: Fence;
 	/** The id of the last `Pending` that the replay of a redo record has written. */
 	private replayId?: string;
+	/** The token of the last lock that a replay has fenced. */
+	private fencedToken?: string;
 	private writer?: string;
 	/** By token: who has replaced the stamp of its release. */
 	private readonly restampers = new Map<string, string | undefined>();
@@ -106,8 +108,8 @@ export class Page {
 		return (
 			lock !== undefined &&
 			lock.turn === this.record?.Meta.Turn &&
-			// A redo record's prepare takes the lock without changing its turn, and its old holder may write a message afterwards.
-			this.record?.Lock?.Seq !== FENCED_SEQ &&
+			// A redo record's prepare takes the lock without changing its turn, and its old holder may write afterwards.
+			token !== this.fencedToken &&
 			this.book.serverOf(lock.jobId)?.name === (this.restampers.get(token) ?? this.writer)
 		);
 	}
@@ -143,7 +145,7 @@ export class Page {
 		const staysFenced = holder?.Seq === FENCED_SEQ && sameData(holder, after.Lock);
 		const staysPrepared =
 			after.Pending !== undefined && after.Pending.Id === this.replayId && sameData(after.Data, before?.Data);
-		if (after.Lock?.Seq === FENCED_SEQ) this.replayId = after.Pending?.Id;
+		if (after.Lock?.Seq === FENCED_SEQ) [this.replayId, this.fencedToken] = [after.Pending?.Id, after.Lock.Token];
 		if (!(staysFenced || staysPrepared) || this.taken === undefined)
 			this.taken = isTaken && this.book.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;
 		this.note(after, version);

@@ -242,6 +242,13 @@ export = () => {
 				commit(desk);
 				expect(desk.said()).to.equal("");
 			});
+			for (const Seq of [2, FENCED_SEQ]) {
+				simulate({ seed: 1 }, (world) => {
+					const desk = new Desk(world);
+					prepare(Seq)(desk);
+					expect(desk.book.pages[0].isLast("a")).to.equal(Seq !== FENCED_SEQ);
+				});
+			}
 		});
 
 		it("what was stored, and now is not", () => {
