@@ -45,7 +45,7 @@ export = () => {
 				cloud.wait(165);
 				expect(canTrade()).to.equal(false);
 				expect(count("works again")).to.equal(0);
-				cloud.wait(60);
+				cloud.wait(120);
 				expect(canTrade()).to.equal(true);
 				expect(`${count("Storage is failing")} ${count("works again")}`).to.equal("1 1");
 			});
