@@ -73,6 +73,8 @@ export async function playJobs<R extends object = Result>(
 		places: [place],
 		folder: fromRoot("tools", "host", "luau"),
 		program: "bench",
+		// 2 GB. Fifty drop-in profiles of 130 KB and their stored versions can exceed the default.
+		heapPages: 32_768,
 		argument: { part: "workloads" },
 		next: () => waiting.shift(),
 		onEvent: ({ result }) => result && onResult(result),
