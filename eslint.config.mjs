@@ -8,7 +8,7 @@ import { BOUNDARIES, importsOf, LAYERS } from "./tools/lint/layers.mjs";
 const luauFiles = [
 	"src/**/*.ts",
 	"test/specs/**/*.ts",
-	"story/cases/**/*.ts",
+	"scenarios/cases/**/*.ts",
 	"test/simulation/**/*.ts",
 	"test/mutants/**/*.ts",
 	"test/live/**/*.ts",
@@ -19,9 +19,9 @@ const luauFiles = [
 	"kit/api/**/*.ts",
 	"kit/chaos/**/*.ts",
 ];
-const toolFiles = ["tools/**/*.ts", "models/**/*.ts", "story/results/*.ts", "kit/host/**/*.ts", "kit/cli/**/*.ts"];
+const toolFiles = ["tools/**/*.ts", "models/**/*.ts", "scenarios/results/*.ts", "kit/host/**/*.ts", "kit/cli/**/*.ts"];
 const serverFiles = ["server/**/*.ts"];
-const pageFiles = ["try/**/*.ts", "try/**/*.tsx"];
+const pageFiles = ["playground/**/*.ts", "playground/**/*.tsx"];
 
 const platformOnly =
 	"Only src/platform/roblox.ts may reach Roblox: take it from the Platform, so that it runs on the emulated cloud.";
@@ -190,7 +190,7 @@ export default tseslint.config(
 		languageOptions: {
 			parserOptions: {
 				projectService: false,
-				project: ["./try/tsconfig.json"],
+				project: ["./playground/tsconfig.json"],
 				tsconfigRootDir: import.meta.dirname,
 			},
 		},

@@ -3,9 +3,9 @@ import { transaction } from "../src/transaction/transaction";
 import { DataDriver } from "../src/driver/dataDriver";
 import { LocklessProfile } from "../src/lockless/locklessProfile";
 import { Draft } from "../src/session/editing";
-import { Bag } from "../story/cases/bag";
-import { GameData } from "../story/cases/game";
-import { BatonHost, Host, openBaton } from "../story/cases/host";
+import { Bag } from "../scenarios/cases/bag";
+import { GameData } from "../scenarios/cases/game";
+import { BatonHost, Host, openBaton } from "../scenarios/cases/host";
 import { Library } from "./library";
 
 interface Bank {
@@ -26,7 +26,7 @@ function giveLevels({ bag }: Draft<GameData>): void {
 	for (const [, section] of pairs(bag ?? {})) for (const [, thing] of pairs(section)) thing.level ??= 1;
 }
 
-/** Baton, in the story's game. */
+/** Baton, in the scenarios' game. */
 export const baton: Library = {
 	name: "Baton",
 	open: openBaton,

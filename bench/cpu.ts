@@ -2,8 +2,8 @@ import { Platform } from "../src/platform/platform";
 import { Server } from "../kit/cloud/server";
 import { simulate } from "../kit/cloud/simulate";
 import { World } from "../kit/cloud/world";
-import { Bag, Thing } from "../story/cases/bag";
-import { Host, inGame, Session } from "../story/cases/host";
+import { Bag, Thing } from "../scenarios/cases/bag";
+import { Host, inGame, Session } from "../scenarios/cases/host";
 import { Cell, Row } from "./cell";
 import { Library } from "./library";
 

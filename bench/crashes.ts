@@ -1,7 +1,7 @@
 import { LatencyProfileName } from "../kit/cloud/latency";
 import { simulate } from "../kit/cloud/simulate";
-import { lostSeconds, playOn } from "../story/cases/game";
-import { inGame } from "../story/cases/host";
+import { lostSeconds, playOn } from "../scenarios/cases/game";
+import { inGame } from "../scenarios/cases/host";
 import { Cell, Row, Spread } from "./cell";
 import { Library } from "./library";
 

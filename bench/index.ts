@@ -1,5 +1,5 @@
 import { LatencyProfileName } from "../kit/cloud/latency";
-import { handoffRows } from "../story/cases/handoff";
+import { handoffRows } from "../scenarios/cases/handoff";
 import { baton } from "./baton";
 import { busyRows, measureBusy } from "./busy/measure";
 import { Cell, Row } from "./cell";

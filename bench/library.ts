@@ -1,6 +1,6 @@
 import { World } from "../kit/cloud/world";
-import { Bag } from "../story/cases/bag";
-import { Host, OpenHost, Session } from "../story/cases/host";
+import { Bag } from "../scenarios/cases/bag";
+import { Host, OpenHost, Session } from "../scenarios/cases/host";
 
 /** A record that every server may change at the same time, as one server has it. */
 export interface SharedKey {

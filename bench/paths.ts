@@ -1,7 +1,7 @@
 import { trade } from "../src/transaction/trade";
 import { World } from "../kit/cloud/world";
-import { GameServer, joined } from "../story/cases/game";
-import { BatonHost, inGame, openBaton } from "../story/cases/host";
+import { GameServer, joined } from "../scenarios/cases/game";
+import { BatonHost, inGame, openBaton } from "../scenarios/cases/host";
 
 /** A call that is followed through the files of `src`. */
 export interface Path {

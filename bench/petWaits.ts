@@ -1,8 +1,8 @@
 import { simulate } from "../kit/cloud/simulate";
 import { World } from "../kit/cloud/world";
-import { Crowd, firstRecord } from "../story/cases/crowd";
-import { Host } from "../story/cases/host";
-import { workloads } from "../story/cases/workloads";
+import { Crowd, firstRecord } from "../scenarios/cases/crowd";
+import { Host } from "../scenarios/cases/host";
+import { workloads } from "../scenarios/cases/workloads";
 import { Cell, Row, Spread } from "./cell";
 import { spreadOf } from "./crashes";
 import { Library } from "./library";

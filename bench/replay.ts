@@ -1,6 +1,6 @@
 import { simulate } from "../kit/cloud/simulate";
 import { World } from "../kit/cloud/world";
-import { Arrival, Host, inGame } from "../story/cases/host";
+import { Arrival, Host, inGame } from "../scenarios/cases/host";
 import { Cell, Row } from "./cell";
 import { spreadOf } from "./crashes";
 import { Library } from "./library";

@@ -1,7 +1,7 @@
 import { simulate } from "../kit/cloud/simulate";
 import { TraceCall } from "../kit/cloud/trace";
 import { World } from "../kit/cloud/world";
-import { Host, inGame, Session } from "../story/cases/host";
+import { Host, inGame, Session } from "../scenarios/cases/host";
 import { Cell, Requests, Row } from "./cell";
 import { Library, SharedKey } from "./library";
 

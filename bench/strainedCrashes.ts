@@ -1,6 +1,6 @@
 import { simulate } from "../kit/cloud/simulate";
 import { World } from "../kit/cloud/world";
-import { inGame } from "../story/cases/host";
+import { inGame } from "../scenarios/cases/host";
 import { Cell, Row } from "./cell";
 import { share, spreadOf } from "./crashes";
 import { Library } from "./library";

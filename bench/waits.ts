@@ -1,12 +1,12 @@
 import { LatencyProfileName } from "../kit/cloud/latency";
 import { World } from "../kit/cloud/world";
-import { handoffRows } from "../story/cases/handoff";
-import { HostCase } from "../story/cases/hostCase";
-import { Ending } from "../story/cases/story";
+import { handoffRows } from "../scenarios/cases/handoff";
+import { HostCase } from "../scenarios/cases/hostCase";
+import { Ending } from "../scenarios/cases/scenario";
 import { Cell, Row } from "./cell";
 import { Library } from "./library";
 
-/** The rows of the handoff table, as the story plays them. */
+/** The rows of the handoff table, as the scenarios play them. */
 export const waitRows: ReadonlyArray<Row> = handoffRows.map(({ id, title }) => ({ id, part: "waits", title }));
 
 /** Plays one row with one library. */

@@ -1,7 +1,7 @@
 import { Server } from "../../kit/cloud/server";
 import { simulate } from "../../kit/cloud/simulate";
-import { firstRecord } from "../../story/cases/crowd";
-import { workloads } from "../../story/cases/workloads";
+import { firstRecord } from "../../scenarios/cases/crowd";
+import { workloads } from "../../scenarios/cases/workloads";
 import { Cell, Row } from "../cell";
 import { CpuClock, median, runningClock } from "../cpu";
 import { Library } from "../library";

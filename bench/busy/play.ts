@@ -1,5 +1,5 @@
 import { SeededRandom } from "../../kit/cloud/random";
-import { newBuilding, newPet } from "../../story/cases/workloads";
+import { newBuilding, newPet } from "../../scenarios/cases/workloads";
 
 /** The data of the workloads `pets` and `tycoon`. */
 export interface BusyData {

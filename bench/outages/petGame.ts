@@ -1,6 +1,6 @@
 import { SeededRandom } from "../../kit/cloud/random";
 import { Server } from "../../kit/cloud/server";
-import { newPet } from "../../story/cases/workloads";
+import { newPet } from "../../scenarios/cases/workloads";
 import { PetPace } from "./plan";
 import { PetData, PetProfile, PetStore } from "./stores";
 

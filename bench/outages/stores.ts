@@ -1,6 +1,6 @@
 import { Server } from "../../kit/cloud/server";
 import type * as Baton from "../../src";
-import { Pet } from "../../story/cases/workloads";
+import { Pet } from "../../scenarios/cases/workloads";
 
 export interface PetData {
 	/** One for each second of play. */

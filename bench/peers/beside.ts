@@ -1,10 +1,10 @@
 import { LatencyProfileName } from "../../kit/cloud/latency";
 import { World } from "../../kit/cloud/world";
-import { crashRows } from "../../story/cases/crash";
-import { handoffRows } from "../../story/cases/handoff";
-import { Arrival, Host, openBaton, OpenHost, Session } from "../../story/cases/host";
-import { readMishaps, throwIn } from "../../story/cases/mishaps";
-import { endingOf } from "../../story/cases/story";
+import { crashRows } from "../../scenarios/cases/crash";
+import { handoffRows } from "../../scenarios/cases/handoff";
+import { Arrival, Host, openBaton, OpenHost, Session } from "../../scenarios/cases/host";
+import { readMishaps, throwIn } from "../../scenarios/cases/mishaps";
+import { endingOf } from "../../scenarios/cases/scenario";
 import { peers } from "./index";
 import { Boot } from "./openPeer";
 

@@ -1,7 +1,7 @@
 import type ProfileStore from "@rbxts/profile-store";
 import type ProfileService from "@rbxts/profileservice";
-import { Thing } from "../../story/cases/bag";
-import { Session } from "../../story/cases/host";
+import { Thing } from "../../scenarios/cases/bag";
+import { Session } from "../../scenarios/cases/host";
 import { InPlaceWriter } from "./inPlaceWriter";
 import { PeerData, PeerGame } from "./peerGame";
 

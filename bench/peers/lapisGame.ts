@@ -1,5 +1,5 @@
 import { createCollection, Document } from "@rbxts/lapis";
-import { levelUp } from "../../story/cases/bag";
+import { levelUp } from "../../scenarios/cases/bag";
 import { PeerData, PeerGame } from "./peerGame";
 
 interface Data extends PeerData {

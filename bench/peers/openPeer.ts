@@ -1,6 +1,6 @@
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
-import { Arrival, Host, OpenHost, Session, Stored } from "../../story/cases/host";
+import { Arrival, Host, OpenHost, Session, Stored } from "../../scenarios/cases/host";
 import { PeerAnswer, PeerGame } from "./peerGame";
 
 /**

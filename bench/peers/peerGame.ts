@@ -1,5 +1,5 @@
-import { Bag } from "../../story/cases/bag";
-import { Session } from "../../story/cases/host";
+import { Bag } from "../../scenarios/cases/bag";
+import { Session } from "../../scenarios/cases/host";
 
 /** The data of a user. */
 export interface PeerData {

@@ -1,7 +1,7 @@
 import { simulate } from "../../kit/cloud/simulate";
-import { Crowd, firstRecord } from "../../story/cases/crowd";
-import { openBaton } from "../../story/cases/host";
-import { workloads } from "../../story/cases/workloads";
+import { Crowd, firstRecord } from "../../scenarios/cases/crowd";
+import { openBaton } from "../../scenarios/cases/host";
+import { workloads } from "../../scenarios/cases/workloads";
 import { ChurnFigures } from "./figures";
 
 const PLAYERS = 3;

@@ -2,7 +2,7 @@ import { simulate } from "../../kit/cloud/simulate";
 import { World } from "../../kit/cloud/world";
 import { create } from "../../src/dropIn/profileStore";
 import { scannerOf } from "../../src/dropIn/scanner";
-import { workloads } from "../../story/cases/workloads";
+import { workloads } from "../../scenarios/cases/workloads";
 import { CpuClock, median } from "../cpu";
 import { CostlyTrades } from "./cancels";
 import { CommitCostFigures } from "./figures";

@@ -1,9 +1,9 @@
 import { memoryQuota, unitsPerMinute } from "../../kit/cloud/memoryStore/limits";
 import { simulate } from "../../kit/cloud/simulate";
 import { World } from "../../kit/cloud/world";
-import { crashBeforeTails, Crowd, CrowdOptions, firstRecord } from "../../story/cases/crowd";
-import { Host, OpenHost } from "../../story/cases/host";
-import { WorkloadName, workloads } from "../../story/cases/workloads";
+import { crashBeforeTails, Crowd, CrowdOptions, firstRecord } from "../../scenarios/cases/crowd";
+import { Host, OpenHost } from "../../scenarios/cases/host";
+import { WorkloadName, workloads } from "../../scenarios/cases/workloads";
 import { CrashFigures } from "./figures";
 
 const JOIN_SECONDS = 10;

@@ -3,7 +3,7 @@ import { simulate } from "../../kit/cloud/simulate";
 import { World } from "../../kit/cloud/world";
 import { BackendFactory, DataDriver, escrow, memoryBackend, Profile, stock, transaction } from "../../src";
 import { StoredRecord } from "../../src/record/types";
-import { Workload, workloads } from "../../story/cases/workloads";
+import { Workload, workloads } from "../../scenarios/cases/workloads";
 import { EconomyFigures, EconomyPlan } from "./figures";
 
 const JOIN_SECONDS = 15;

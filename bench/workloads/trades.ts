@@ -1,6 +1,6 @@
 import { simulate } from "../../kit/cloud/simulate";
 import { World } from "../../kit/cloud/world";
-import { openBaton } from "../../story/cases/host";
+import { openBaton } from "../../scenarios/cases/host";
 import { EndFigures, TradeFigures } from "./figures";
 import { TradingGame, TradingServer } from "./tradingServer";
 import { watchWorstMoment } from "./worstMoment";

@@ -1,9 +1,9 @@
 import { World } from "../../kit/cloud/world";
 import { Profile, trade } from "../../src";
-import { Crowd, firstRecord, Gift, Member } from "../../story/cases/crowd";
-import { GameData } from "../../story/cases/game";
-import { BatonHost, openBaton } from "../../story/cases/host";
-import { coinCounter, workloads } from "../../story/cases/workloads";
+import { Crowd, firstRecord, Gift, Member } from "../../scenarios/cases/crowd";
+import { GameData } from "../../scenarios/cases/game";
+import { BatonHost, openBaton } from "../../scenarios/cases/host";
+import { coinCounter, workloads } from "../../scenarios/cases/workloads";
 
 const PLAYERS = 20;
 const JOIN_SECONDS = 10;

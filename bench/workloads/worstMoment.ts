@@ -1,8 +1,8 @@
 import { unpackStored } from "../../kit/cloud/datastore/json-copy";
 import { decodeJson } from "../../kit/cloud/json";
 import { isGeneration, TAILS_NAME } from "../../src/tails/generation";
-import { Crowd } from "../../story/cases/crowd";
-import { Host } from "../../story/cases/host";
+import { Crowd } from "../../scenarios/cases/crowd";
+import { Host } from "../../scenarios/cases/host";
 
 /** Until then, a player may have stored nothing that the watch has seen. */
 const WARM_SECONDS = 7;

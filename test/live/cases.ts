@@ -1,6 +1,6 @@
 import { Platform } from "../../src/platform/platform";
-import { cases } from "../../story/cases";
-import { Measured, Promised, StoryCase } from "../../story/cases/story";
+import { cases } from "../../scenarios/cases";
+import { Measured, Promised, Scenario } from "../../scenarios/cases/scenario";
 import { CheckStore } from "./checkStore";
 import { Section } from "./report";
 import { VirtualCloud } from "./virtualCloud";
@@ -40,7 +40,7 @@ const LIMIT_SECONDS = 480;
 /** A wait may miss its promise by that much: the promises are for Roblox's usual service times. */
 const SLACK_SECONDS = 1;
 
-/** Plays the story's cases on the real services, several at once. */
+/** Plays the scenarios on the real services, several at once. */
 export class CasePlayer {
 	public readonly section = new Section(["Case", "Promised"], { good: "as promised", bad: "NOT as promised" });
 	private readonly playing = new Set<VirtualCloud>();
@@ -88,7 +88,7 @@ export class CasePlayer {
 		for (const cloud of this.playing) cloud.stop();
 	}
 
-	private playOne(each: StoryCase, prefix: string): { readonly measured: string; readonly isGood: boolean } {
+	private playOne(each: Scenario, prefix: string): { readonly measured: string; readonly isGood: boolean } {
 		this.stored.waitForBudget(Enum.DataStoreRequestType.StandardWrite, WRITES);
 		const cloud = new VirtualCloud(this.platform, this.stored, prefix, LIMIT_SECONDS);
 		this.playing.add(cloud);

@@ -13,7 +13,7 @@ const DRAW_SECONDS = 2;
 const CLOSING_SECONDS = 28;
 
 /**
- * Plays the story's cases, tries the shipped model, and measures what Baton and the emulated cloud rest on, on the real
+ * Plays the scenarios, tries the shipped model, and measures what Baton and the emulated cloud rest on, on the real
  * services of this experience. Shows the report on the screen as it grows, and prints it at the end. Yields, for about
  * five minutes.
  */

@@ -1,5 +1,5 @@
 import { SeededRandom } from "../../kit/cloud/random";
-import { editText, randomText } from "../../story/cases/workloads";
+import { editText, randomText } from "../../scenarios/cases/workloads";
 
 interface Building {
 	readonly id: number;

@@ -2,7 +2,7 @@ import type { ChurnFigures, CrashFigures } from "../../bench/workloads/figures.j
 import { workOn } from "../../kit/host/workOn.js";
 import { fromRoot } from "../lib/root.ts";
 
-/** The workloads of `story/cases/workloads.ts`, in the order of the tables. */
+/** The workloads of `scenarios/cases/workloads.ts`, in the order of the tables. */
 export const WORKLOADS: ReadonlyArray<string> = [
 	...["obby", "petsCalm", "petsMixed", "pets", "rpg", "tycoon", "tycoonString", "tycoonBuffer"],
 	...["farmStamps", "farm", "burst", "oversize"],

@@ -4,7 +4,7 @@ import { textOf } from "../lib/failure.ts";
 import { print, step } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
 import { readArguments } from "../lib/usage.ts";
-import { buildPage, PAGE_FOLDER } from "../page/build.ts";
+import { buildPage, PAGE_FOLDER } from "../playground/build.ts";
 import { generateReferencePage, REFERENCE_PAGE } from "../docs/reference.ts";
 import { buildSite, serveSite, writeApi } from "../docs/site.ts";
 import { checkSite } from "../docs/siteCheck.ts";

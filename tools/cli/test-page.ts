@@ -4,9 +4,9 @@ import type { Browser, Page } from "playwright-core";
 import { textOf } from "../lib/failure.ts";
 import { type Failure, note, print, printFailures, step } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
-import { buildPage, servePage } from "../page/build.ts";
-import { findChromium, startChromium } from "../page/chromium.ts";
-import { type OpenOptions, type PageSetting, pageTests } from "../page/pageTests.ts";
+import { buildPage, servePage } from "../playground/build.ts";
+import { findChromium, startChromium } from "../playground/chromium.ts";
+import { type OpenOptions, type PageSetting, pageTests } from "../playground/pageTests.ts";
 
 /** Pictures of the page, for people. */
 const PICTURES: ReadonlyArray<readonly [name: string, query: string, options: OpenOptions]> = [

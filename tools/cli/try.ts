@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { StepFailure, textOf } from "../lib/failure.ts";
 import { note, print } from "../lib/report.ts";
-import { buildPage, servePage } from "../page/build.ts";
+import { buildPage, servePage } from "../playground/build.ts";
 
 const USAGE = `npm run try                  builds the playground and serves it on this computer
 npm run try -- --build       only builds it, into build/page: static files for any host

@@ -2,11 +2,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { StepFailure } from "../lib/failure.ts";
 import { fromRoot } from "../lib/root.ts";
-import type { Play } from "../../story/results/case.ts";
-import { playStory } from "../story/play.ts";
+import type { Play } from "../../scenarios/results/case.ts";
+import { playScenarios } from "../scenarios/play.ts";
 import { comparisonOf } from "./comparison.ts";
 
-/** The case of the story that the picture shows. */
+/** The scenario that the picture shows. */
 const CASE = "crash-play-kept";
 
 /** The seconds of play that docs/ship.md lets a crash cost. */
@@ -113,8 +113,8 @@ const fileOf = (name: string, theme: string): string => fromRoot("docs", "public
 
 /** Plays the crash on the emulated cloud, with services as slow as Roblox's, and draws both pictures for each theme. */
 async function draw(place: string): Promise<ReadonlyArray<{ readonly path: string; readonly svg: string }>> {
-	const [played] = await playStory(place, { seed: 1, only: CASE, onProgress: () => {}, onLog: () => {} });
-	if (played === undefined) throw new Error(`the story has no case ${CASE}`);
+	const [played] = await playScenarios(place, { seed: 1, only: CASE, onProgress: () => {}, onLog: () => {} });
+	if (played === undefined) throw new Error(`the place has no case ${CASE}`);
 	const crash = crashOf(played.live);
 	return Object.entries(THEMES).flatMap(([theme, colours]) => [
 		{ path: fileOf("crash", theme), svg: pictureOf(crash, colours) },

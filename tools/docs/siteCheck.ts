@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Page } from "playwright-core";
-import { startChromium } from "../page/chromium.ts";
+import { startChromium } from "../playground/chromium.ts";
 import { serveSite } from "./site.ts";
 
 /** The page that the site's search must list first for each term. */

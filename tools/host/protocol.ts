@@ -1,6 +1,6 @@
 import type { SpecEvent, SpecResult } from "../../kit/host/protocol.js";
 import type { BenchCell, BenchRow } from "../bench/cell.ts";
-import type { Beside, CaseInfo, Measured, TimelineEntry } from "../../story/results/case.ts";
+import type { Beside, CaseInfo, Measured, TimelineEntry } from "../../scenarios/results/case.ts";
 
 /** What the game of one seed of the random search came to. */
 export interface SeedReport {

@@ -34,7 +34,7 @@ export function checkFormat(): Promise<void> {
 
 /** TypeScript over `tools`, with the record server that they import, and the page. It looks anew only at what has changed. */
 export async function checkToolTypes(): Promise<void> {
-	for (const folder of ["tools", "try"]) {
+	for (const folder of ["tools", "playground"]) {
 		const remembered = fromRoot("node_modules", ".cache", "tsc", folder);
 		const options = ["-p", fromRoot(folder), "--incremental", "--tsBuildInfoFile", remembered];
 		await check(`${folder} has type errors`, ["typescript", "bin", "tsc"], options);

@@ -57,14 +57,15 @@ export const BOUNDARIES = [
 		message: "The desk uses the core through src/internal.ts, and nothing of the test kit.",
 	},
 	{
-		files: ["{bench,story,try}/**/*.{ts,tsx}"],
+		files: ["{bench,scenarios,playground}/**/*.{ts,tsx}"],
 		regex: "^(\\.\\./)+(test|tools)/",
-		message: "Tests and tools use this folder, not the other way round: what both need belongs into story/.",
+		message: "Tests and tools use this folder, not the other way round: what both need belongs into scenarios/.",
 	},
 	{
 		files: ["tools/**/*.ts"],
-		ignores: ["tools/test/page.test.ts", "tools/page/pageTests.ts"],
-		regex: "^(\\.\\./){2,}(test|try)/",
-		message: "A tool runs the tests and builds the page, and imports neither: what both need belongs into story/.",
+		ignores: ["tools/test/page.test.ts", "tools/playground/pageTests.ts"],
+		regex: "^(\\.\\./){2,}(test|playground)/",
+		message:
+			"A tool runs the tests and builds the page, and imports neither: what both need belongs into scenarios/.",
 	},
 ];

@@ -20,8 +20,8 @@ import { isInHistory, RELEASES } from "../lib/releases.ts";
 import { checkStudioScript } from "../lib/studio.ts";
 import { checkLuau } from "../release/checkLuau.ts";
 import { checkTutorials } from "../lib/tutorials.ts";
-import { checkHighlights } from "../story/checkHighlights.ts";
-import { makeStoryPlace } from "../story/place.ts";
+import { checkHighlights } from "../scenarios/checkHighlights.ts";
+import { makeScenarioPlace } from "../scenarios/place.ts";
 import { runNodeTests } from "./nodeTests.ts";
 import type { Scope } from "./scope.ts";
 import type { Tally } from "./tally.ts";
@@ -34,7 +34,7 @@ export const LONG_STEPS =
 async function checkPlace(tally: Tally, testPlace: string): Promise<void> {
 	await tally.check("cost tables of the docs", (progress) => checkCostTable(testPlace, progress));
 	await tally.check("picture of a crash", () => checkPictures(testPlace));
-	await tally.check("cases that npm start tells", async () => checkHighlights(await makeStoryPlace()));
+	await tally.check("cases that npm start tells", async () => checkHighlights(await makeScenarioPlace()));
 	await tally.check("Studio script", checkStudioScript);
 	await tally.check("specs by way of Open Cloud's double", checkCloudRun);
 	await tally.check("specs within Roblox's script timeout", checkScriptTimeout);

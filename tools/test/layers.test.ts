@@ -38,9 +38,9 @@ test("the drop-in, escrows and the folders beside src/ keep their boundaries", a
 		["desk/node/index.ts", "../../src/internal", "../../src/result"],
 		["desk/openCloud.ts", "./encoding/urlEncode", "../kit/cloud/json"],
 		["src/escrow/payer.ts", "../dropIn/forEscrows", "../dropIn/profileHost"],
-		["bench/cpu.ts", "../story/cases/host", "../test/specs/game"],
-		["try/view/show.tsx", "../../story/results/case.ts", "../../tools/story/play.ts"],
-		["tools/story/show.ts", "../../story/results/case.ts", "../../try/cases.ts"],
+		["bench/cpu.ts", "../scenarios/cases/host", "../test/specs/game"],
+		["playground/view/show.tsx", "../../scenarios/results/case.ts", "../../tools/scenarios/play.ts"],
+		["tools/scenarios/show.ts", "../../scenarios/results/case.ts", "../../playground/cases.ts"],
 	] as const) {
 		const rule = "@typescript-eslint/no-restricted-imports";
 		assert.deepEqual(await complaintsAbout(file, allowed, rule), []);

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readAddress, writeAddress } from "../../try/address.ts";
-import { saidIn } from "../../try/scene/messages.ts";
-import { playersAt } from "../../try/scene/players.ts";
+import { readAddress, writeAddress } from "../../playground/address.ts";
+import { saidIn } from "../../playground/scene/messages.ts";
+import { playersAt } from "../../playground/scene/players.ts";
 import type { PlaceInstance } from "../../kit/host/place.js";
-import { pagePlace } from "../page/place.ts";
-import type { RecordedCall, Recording } from "../../story/results/recording.ts";
-import { traceHash } from "../../story/results/traceHash.ts";
+import { pagePlace } from "../playground/place.ts";
+import type { RecordedCall, Recording } from "../../scenarios/results/recording.ts";
+import { traceHash } from "../../scenarios/results/traceHash.ts";
 
-test("the page's place has the package, the cloud, the story and the games on other libraries, and no specs", () => {
+test("the page's place has the package, the cloud, the scenarios and the games on other libraries, and no specs", () => {
 	const place: Array<PlaceInstance> = [
 		{ className: "ReplicatedStorage", name: "ReplicatedStorage", parent: -1 },
 		{ className: "Folder", name: "other", parent: 0 },
@@ -17,7 +17,7 @@ test("the page's place has the package, the cloud, the story and the games on ot
 		{ className: "Folder", name: "test", parent: 3 },
 		{ className: "Folder", name: "specs", parent: 4 },
 		{ className: "ModuleScript", name: "a.spec", parent: 5, source: "" },
-		{ className: "Folder", name: "story", parent: 3 },
+		{ className: "Folder", name: "scenarios", parent: 3 },
 		{ className: "Folder", name: "cases", parent: 7 },
 		{ className: "ModuleScript", name: "trade", parent: 8, source: "return 1" },
 		{ className: "Folder", name: "src", parent: 3 },
@@ -32,8 +32,8 @@ test("the page's place has the package, the cloud, the story and the games on ot
 			["ReplicatedStorage", undefined],
 			["ServerScriptService", undefined],
 			["Baton", "ServerScriptService"],
-			["story", "Baton"],
-			["cases", "story"],
+			["scenarios", "Baton"],
+			["cases", "scenarios"],
 			["trade", "cases"],
 			["src", "Baton"],
 			["bench", "Baton"],

@@ -4,7 +4,7 @@ import { StoredRecord } from "../../../src/record/types";
 import { peers } from "../../../bench/peers";
 import { Boot } from "../../../bench/peers/openPeer";
 import { World } from "../../../kit/cloud/world";
-import { Arrival, Host, Session } from "../../../story/cases/host";
+import { Arrival, Host, Session } from "../../../scenarios/cases/host";
 import { Coins, Game, GameOptions } from "../game";
 
 declare const __BATON_BOOT: Boot | undefined;

@@ -1,6 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Host } from "../../../story/cases/host";
+import { Host } from "../../../scenarios/cases/host";
 import { expectText, failureOf, textOf } from "../assertions";
 import { Game, KEY, STORE } from "../game";
 import { causeOf, OldGame, oldGames, sessionOf, storedOf } from "./oldGames";

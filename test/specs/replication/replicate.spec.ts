@@ -1,7 +1,7 @@
 import { Draft, editing, leaderstats, Profile, replicate, trade } from "../../../src";
 import { sameData } from "../../../src/util/sameData";
 import { SeededRandom } from "../../../kit/cloud/random";
-import { workloads } from "../../../story/cases/workloads";
+import { workloads } from "../../../scenarios/cases/workloads";
 import { holds, must, same, thrownBy } from "../assertions";
 import { listOf } from "../data/shapes";
 import { Game, playWith } from "../game";

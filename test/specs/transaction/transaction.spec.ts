@@ -6,7 +6,7 @@ import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { roundsOf } from "../../../story/cases/story";
+import { roundsOf } from "../../../scenarios/cases/scenario";
 import { failureOf as errorOf, must } from "../assertions";
 import { coreOf } from "../session/inside";
 import { FIVE, MIXED, Parties, Purse, TWO_LOCKED, TWO_LOCKLESS } from "./parties";

@@ -32,9 +32,9 @@ local model = newDataModel({
 	isStudio = true,
 })
 
-local module = model.find("ServerScriptService", "Baton", "story", "cases")
+local module = model.find("ServerScriptService", "Baton", "scenarios", "cases")
 if module == nil or module.ClassName ~= "ModuleScript" then
-	error("the test place has no story: story/cases/index.ts is missing", 0)
+	error("the test place has no scenarios: scenarios/cases/index.ts is missing", 0)
 end
 
 for _, case in ipairs(model.require(module).cases) do

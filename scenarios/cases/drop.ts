@@ -1,0 +1,144 @@
+import { stock } from "../../src/escrow/escrow";
+import { shardKey, ShardData } from "../../src/escrow/shards";
+import { STOCK_STORE } from "../../src/escrow/sharedKeys";
+import { Stock } from "../../src/escrow/types";
+import { requestsIn } from "../../src/record/openRequests";
+import { StoredRecord } from "../../src/record/types";
+import { Profile } from "../../src/session/profile";
+import { World } from "../../kit/cloud/world";
+import { GameData, GameServer, joined } from "./game";
+import { Ending, defineScenario } from "./scenario";
+
+const SWORD = "Sword";
+const SWORDS = 3;
+const PRICE = 60;
+/** What each player has before the drop. */
+const COINS = 100;
+/** The users of the server that crashes, and those of the other. These are too few to buy all the swords. */
+const UNLUCKY = [7, 8];
+const OTHERS = [9, 10];
+/** How long a settlement may take to be saved. */
+const SAVE_SECONDS = 10;
+
+/** A server of the game, with its limited item. */
+class ShopServer extends GameServer {
+	private readonly swords: Stock<GameData, undefined>;
+
+	public constructor(private readonly cloud: World) {
+		super(cloud);
+		this.swords = this.server.run(() =>
+			stock(this.driver, SWORD, {
+				count: SWORDS,
+				take: (data) => {
+					if (data.coins < PRICE) return undefined;
+					data.coins -= PRICE;
+					return { price: PRICE };
+				},
+				give: (data, _, serial) => {
+					data.sword = serial;
+				},
+				refund: (data, { price }) => {
+					data.coins += price;
+				},
+			}),
+		);
+	}
+
+	/** Lets the users in, each with saved coins for one sword, and looks how many are left. Yields. */
+	public open(users: ReadonlyArray<number>): Array<Profile<GameData>> {
+		this.server.run(() => this.swords.left()).unwrap();
+		return users.map((user) => {
+			const profile = joined(this.join(user));
+			this.server.run(() => profile.update(() => ({ coins: COINS }))).unwrap();
+			this.note(profile, `earns ${COINS} coins`);
+			this.server.run(() => profile.save()).unwrap();
+			return profile;
+		});
+	}
+
+	/** Does not yield. */
+	public buy(profile: Profile<GameData>): void {
+		this.note(profile, `pays ${PRICE} coins for a sword`);
+		this.server.spawn(() => {
+			this.swords.run(profile, undefined);
+			this.noteOutcome(profile);
+		});
+	}
+
+	/** A buyer of a crashed server joins, and waits for the sword or the coins. Yields. */
+	public takeIn(user: number): void {
+		const profile = joined(this.joinUntilIn(user, 1, 400));
+		this.cloud.waitUntil(() => isServed(profile.data), 120);
+		this.noteOutcome(profile);
+	}
+
+	private noteOutcome(profile: Profile<GameData>): void {
+		const { data } = profile;
+		if (data.sword !== undefined) this.note(profile, `gets sword no. ${data.sword}`);
+		else if (isServed(data)) this.note(profile, `gets the ${PRICE} coins back`);
+	}
+
+	private note({ key }: Profile<GameData>, text: string): void {
+		this.cloud.trace.note(this.server.name, `${key} ${text}`);
+	}
+}
+
+/** Whether a buyer has paid and has a sword, or has neither. */
+function isServed({ coins, sword }: GameData): boolean {
+	return coins === (sword !== undefined ? COINS - PRICE : COINS);
+}
+
+/** By what is stored: each sword has one owner, who has paid, and everybody else has all their coins. */
+function isFair(world: World): boolean {
+	const dataOf = (store: string, key: string): unknown => world.store(store).get<StoredRecord>(key)!.Data;
+	const buyers = [...UNLUCKY, ...OTHERS].map((user) => dataOf("PlayerData", `Player_${user}`) as GameData);
+	const serials = buyers.mapFiltered(({ sword }) => sword).sort();
+	const { Sold } = dataOf(STOCK_STORE, shardKey(SWORD, 1)) as ShardData;
+	return (
+		Sold === SWORDS &&
+		serials.size() === Sold &&
+		serials.every((serial, index) => serial === index + 1) &&
+		buyers.every((data) => isServed(data) && requestsIn(data) === undefined)
+	);
+}
+
+/** All click in the same instant. S1 dies when its write of the shard has landed, so it never hears the answer. */
+function limitedDrop(world: World): Ending {
+	// The first sale would write this otherwise, and S1 is to crash at a write that sells.
+	const Data: ShardData = { Sold: 0, Shards: 1 };
+	world.store(STOCK_STORE).set(shardKey(SWORD, 1), { Data, Meta: { Turn: 0, Migrations: [] } });
+	const [first, second] = [new ShopServer(world), new ShopServer(world)];
+	world.wait(20);
+	const [unlucky, others] = [first.open(UNLUCKY), second.open(OTHERS)];
+	world.wait(5);
+
+	const since = world.now();
+	const { server } = first;
+	world.faults.add({ service: "DataStore", store: STOCK_STORE, server, durableOnly: true, effect: "crashAfter" });
+	for (const profile of unlucky) first.buy(profile);
+	for (const profile of others) second.buy(profile);
+	world.waitUntil(() => !server.alive, 60);
+
+	const crashedAt = world.now();
+	let away = UNLUCKY.size();
+	for (const user of UNLUCKY) {
+		second.server.spawn(() => {
+			second.takeIn(user);
+			away -= 1;
+		});
+	}
+	world.waitUntil(() => away === 0, 600);
+	const waitSeconds = world.now() - crashedAt;
+	world.wait(SAVE_SECONDS);
+	return { outcome: isFair(world) ? "committed" : "refused", waitSeconds, since };
+}
+
+export const dropCases = [
+	defineScenario(
+		"limited-drop",
+		"escrow",
+		"Four players on two servers race for three numbered swords; one server crashes right after its sale",
+		{ outcome: "committed", maxSeconds: 30 },
+		limitedDrop,
+	),
+];

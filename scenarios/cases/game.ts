@@ -1,0 +1,127 @@
+import { BatonError } from "../../src/errors";
+import { DataDriver } from "../../src/driver/dataDriver";
+import { DriverOptions } from "../../src/driver/options";
+import { Message } from "../../src/message/message";
+import { Profile } from "../../src/session/profile";
+import { Server } from "../../kit/cloud/server";
+import { World } from "../../kit/cloud/world";
+import { Bag } from "./bag";
+
+/** The data of the scenarios' game. */
+export interface GameData {
+	readonly coins: number;
+	/** The virtual second at which the user last did something. */
+	readonly played?: number;
+	/** The serial of a limited item. */
+	readonly sword?: number;
+	/** What costs are measured with. */
+	readonly bag?: Bag;
+}
+
+/** How a join ended, and at which virtual second. */
+export type JoinAnswer = { readonly at: number } & (
+	{ readonly profile: Profile<GameData> } | { readonly cause: BatonError }
+);
+
+/** A server with the scenarios' game on it. */
+export class GameServer {
+	public readonly driver: DataDriver<GameData>;
+	/** Coins for any user, wherever that user is. */
+	public readonly gift: Message<number>;
+	/** Replaces a part of any user's data. */
+	public readonly edit: Message<Partial<GameData>>;
+	private readonly answers = new Map<Player, JoinAnswer>();
+
+	public constructor(
+		private readonly world: World,
+		public readonly server: Server = world.startServer(),
+		options: Partial<DriverOptions<GameData>> = {},
+	) {
+		this.driver = this.server.run(
+			() =>
+				new DataDriver<GameData>({
+					name: "PlayerData",
+					defaults: { coins: 0 },
+					platform: this.server.platform,
+					...options,
+				}),
+		);
+		const { driver } = this;
+		this.gift = driver.message("gift", (data, coins: number) => ({ ...data, coins: data.coins + coins }));
+		this.edit = driver.message("edit", (data, part: Partial<GameData>) => ({ ...data, ...part }));
+		this.server.run(() => {
+			driver.onReady.connect((player, profile) => this.answer(player, { at: world.now(), profile }));
+			driver.onLoadFailed.connect((player, cause) => this.answer(player, { at: world.now(), cause }));
+			driver.attach();
+		});
+	}
+
+	/** Lets the user in and yields until the profile is there or the session is over. */
+	public join(userId: number): JoinAnswer & { readonly player: Player } {
+		const player = this.server.join(userId);
+		this.world.waitUntil(() => this.answers.has(player), 300);
+		return { ...this.answers.get(player)!, player };
+	}
+
+	/** Joins again and again, `pause` seconds after each kick, until it works or `seconds` have passed; the last answer. */
+	public joinUntilIn(userId: number, pause: number, seconds: number): JoinAnswer {
+		const deadline = this.world.now() + seconds;
+		for (;;) {
+			const answer = this.join(userId);
+			if ("profile" in answer || this.world.now() >= deadline) return answer;
+			this.world.wait(pause);
+		}
+	}
+
+	/** Adds coins to a profile of this server. */
+	public earn(profile: Profile<GameData>, coins: number): void {
+		const played = this.now();
+		this.server.run(() => profile.update((data) => ({ ...data, coins: data.coins + coins, played }))).unwrap();
+		this.world.trace.note(this.server.name, `${profile.key} earns ${coins} coins`);
+	}
+
+	/** Adds a line to the timeline with the coins that these profiles have now. Does not yield. */
+	public tellCoins(label: string, profiles: ReadonlyArray<Profile<GameData>>): void {
+		const each = profiles.map(({ key, data }) => `${key} has ${data.coins}`).join(", ");
+		const total = profiles.reduce((sum, { data }) => sum + data.coins, 0);
+		this.world.trace.note(this.server.name, `${label}: ${each} (${total} coins in all)`);
+	}
+
+	/** The user does something. Does not yield. */
+	public play(profile: Profile<GameData>): void {
+		const played = this.now();
+		this.server.run(() => profile.update((data) => ({ ...data, played })));
+	}
+
+	private now(): number {
+		return math.round(this.world.now() * 100) / 100;
+	}
+
+	private answer(player: Player, answer: JoinAnswer): void {
+		this.answers.set(player, answer);
+		const what =
+			"profile" in answer ? `is in, with ${answer.profile.data.coins} coins` : `is refused: ${answer.cause.type}`;
+		this.world.trace.note(this.server.name, `${player.Name} ${what}`);
+	}
+}
+
+/** The user does something every so many seconds from now on, until the server ends. Does not yield. */
+export function playOn(server: Server, play: () => void, everySeconds = 0.1): void {
+	server.spawn(() => {
+		for (;;) {
+			play();
+			server.platform.task.wait(everySeconds);
+		}
+	});
+}
+
+/** Seconds of what users did on a server that has crashed, and did not have when they were back: the most of all. */
+export function lostSeconds(users: ReadonlyArray<{ readonly before?: number; readonly after?: number }>): number {
+	return users.reduce((most, { before = 0, after = 0 }) => math.max(most, before - after), 0);
+}
+
+/** The profile of a join that must have worked. */
+export function joined(answer: JoinAnswer): Profile<GameData> {
+	if ("cause" in answer) error(`the join failed: ${answer.cause}`, 2);
+	return answer.profile;
+}
