@@ -1,4 +1,4 @@
-import { StoredTails } from "../simulation/tailLog";
+import { StoredTails } from "../simulation/common/tailLog";
 import { RuleMutant } from "./mutant";
 import { onTransforms } from "./seam";
 

@@ -1,22 +1,22 @@
 import { SeededRandom } from "../../kit/cloud/random";
-import { Book, Violation } from "./book";
-import { playCalmCrash } from "./calmCrash";
+import { Oracle, Violation } from "./oracle/oracle";
+import { playCalmCrash } from "./main/crashSeed";
 import { playDrill } from "./drills/drillSeed";
 import { playEconomy } from "./economy/economySeed";
-import { playEveryday } from "./everydaySeed";
-import { drawSize } from "./gameSize";
-import { heal } from "./healing";
+import { playEveryday } from "./everyday/everydaySeed";
+import { drawSize } from "./main/gameSize";
+import { heal } from "./main/finalChecks";
 import { playImpatient } from "./impatient/impatientSeed";
 import { Injection, Injections } from "../../kit/chaos/injections";
-import { Game, Lobby } from "./lobby";
+import { Game, Lobby } from "./main/lobby";
 import { playLoadSeed } from "./load/loadSeed";
 import { playMixed } from "./mixed/mixedSeed";
 import { playOutageSeed } from "./outage/outageSeed";
-import { playStrained } from "./strained";
-import { failureText } from "./timeline";
-import { drawSwitches, makeWeather, Mood, Weather } from "./weather";
-import { Workload } from "./workload";
-import { drawWorld } from "./platforms";
+import { playStrained } from "./strained/strainedSeed";
+import { failureText } from "./oracle/failureText";
+import { drawSwitches, makeFaultPlan, Mood, FaultPlan } from "./common/faultPlan";
+import { Workload } from "./main/workload";
+import { drawWorld } from "./common/platforms";
 
 /** What a run came to. */
 export interface SeedReport {
@@ -104,22 +104,22 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 		profile: random.chance(0.5) ? "fast" : "live",
 		switches: drawSwitches(random.fork("switches")),
 	});
-	const book = new Book(world);
+	const oracle = new Oracle(world);
 	const injections = new Injections(world, spared);
 	const isRich = seed >= FIRST_RICH;
 	const size = drawSize(random, isRich);
 	const tails = random.fork("tails");
 	const isBulky = tails.chance(0.5);
-	let weather: Weather | undefined;
+	let faultPlan: FaultPlan | undefined;
 	const [isOk, cause] = pcall(() =>
 		world.run(() => {
-			const drawn = makeWeather(world, random.fork("weather"), size.seconds, injections, { isRich, isBulky });
-			weather = drawn;
+			const drawn = makeFaultPlan(world, random.fork("weather"), size.seconds, injections, { isRich, isBulky });
+			faultPlan = drawn;
 			const soonStale = random.chance(0.4);
-			if (soonStale) book.staleSeconds = 30;
+			if (soonStale) oracle.staleSeconds = 30;
 			const lobbies = new Array<Lobby>();
 			const rules: Game = {
-				book,
+				oracle,
 				random: random.fork("players"),
 				injections,
 				isCalm: drawn.mood === "calm",
@@ -143,25 +143,25 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 			heal(world, rules, workload, size);
 		}),
 	);
-	const mood = weather?.mood ?? "calm";
-	for (const { name, handle } of weather?.faults ?? []) book.count(`fault ${name}`, handle.hits);
+	const mood = faultPlan?.mood ?? "calm";
+	for (const { name, handle } of faultPlan?.faults ?? []) oracle.count(`fault ${name}`, handle.hits);
 	const counts = new Array<readonly [string, number]>();
-	for (const [what, times] of book.counts) counts.push([what, times]);
+	for (const [what, times] of oracle.counts) counts.push([what, times]);
 	counts.sort((a, b) => a[0] < b[0]);
 	const trace = () => world.trace.toText();
-	const { violations } = book;
+	const { violations } = oracle;
 	const report = {
 		seed,
 		mood,
 		violations,
 		injections: injections.all,
-		serverSeconds: book.serverSeconds(),
-		writes: book.writes,
+		serverSeconds: oracle.serverSeconds(),
+		writes: oracle.writes,
 		counts,
 		trace,
 	};
 	if (isOk && violations.isEmpty()) return report;
-	return { ...report, failure: failureText(`seed ${seed} (${mood})`, world, book, isOk ? undefined : cause) };
+	return { ...report, failure: failureText(`seed ${seed} (${mood})`, world, oracle, isOk ? undefined : cause) };
 }
 
 /** As {@link playSeed}; throws where a rule was broken, with the seed and a timeline. */

@@ -27,7 +27,7 @@ function tableOf(rows: ReadonlyArray<Row>, columns: Readonly<Record<string, stri
 /** The text of {@link SEARCH_PAGE} with its tables generated from the source. */
 export async function generateSearchPage(): Promise<string> {
 	const tables = {
-		"the scenarios": tableOf(await rowsOf("scenarios.ts", "SCENARIOS"), {
+		"the scenarios": tableOf(await rowsOf("strained/scenarios.ts", "SCENARIOS"), {
 			name: "Scenario",
 			lossSeconds: "Progress lost, s",
 			joinSeconds: "Wait to join, s",

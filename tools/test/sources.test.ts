@@ -20,7 +20,7 @@ void test("each switch of the emulated cloud names its source, or is marked as a
 });
 
 void test("the random search draws each guess that is not harmless", () => {
-	const draws = read("test/simulation/platforms.ts") + read("test/simulation/weather.ts");
+	const draws = read("test/simulation/common/platforms.ts") + read("test/simulation/common/faultPlan.ts");
 	const guesses = switches.filter(({ source = "" }) => /(?<!harmless )guess/.test(source));
 	assert.ok(guesses.length > 0);
 	assert.deepEqual(

@@ -12,7 +12,7 @@ import { Game, OpenApi } from "./game";
 import { Ledger } from "./ledger";
 import { drawProgram, Program } from "./program";
 import { canonical } from "./values";
-import { drawRoblox, FOR_ORIGINALS, newWorld } from "../platforms";
+import { drawRoblox, FOR_ORIGINALS, newWorld } from "../common/platforms";
 
 /** A difference counts only if it also shows in this many replays of the original, each with other latencies. */
 const REPLAYS = 7;

@@ -1,7 +1,7 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { Terms } from "../judge/edit";
-import { awaitRecovery, endFaults, REJOIN_SECONDS } from "../recovery";
+import { awaitRecovery, endFaults, REJOIN_SECONDS } from "../common/recoveryBound";
 import { Api, Data, enter, Handle, idsOf } from "./apis";
 import { Ledger, Wait } from "./ledger";
 import { Deed, KEYS, Program, Step, STUDIO_SLOT } from "./program";

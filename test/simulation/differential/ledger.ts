@@ -3,7 +3,7 @@ import { World } from "../../../kit/cloud/world";
 import { RawRecord } from "../../../src/sharing/rawRecord";
 import { STORE } from "../fleet/games";
 import { Judge } from "../judge/judge";
-import { Findings } from "../sideGame";
+import { Findings } from "../common/sideGame";
 import { Data, idOfMessage, idsOf } from "./apis";
 
 /** A call without a fault takes longer only if it waits for a quota. */

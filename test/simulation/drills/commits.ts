@@ -1,8 +1,8 @@
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
-import { WALLETS } from "../book";
+import { WALLETS } from "../oracle/oracle";
 import { hasWarned } from "../judge/warnings";
-import { guildOf, keyOf } from "../lobby";
-import { JOURNALS } from "../weather";
+import { guildOf, keyOf } from "../main/lobby";
+import { JOURNALS } from "../common/faultPlan";
 import { Drill, Stage } from "./stage";
 
 const GUILD = guildOf(1);
@@ -11,7 +11,7 @@ const GUILD = guildOf(1);
 function begin(stage: Stage, isTrade: boolean): void {
 	const { holder } = stage;
 	const [a, b] = [stage.profileOf(holder, 1)!, stage.profileOf(holder, 2)!];
-	holder.server.spawn(() => (isTrade ? holder.market.trade(a, b) : holder.market.transact([a, b], 2, {})));
+	holder.server.spawn(() => (isTrade ? holder.commits.trade(a, b) : holder.commits.transact([a, b], 2, {})));
 }
 
 /** A commit's decision fails or gets no answer, and its players leave, or their server closes. */
@@ -68,7 +68,7 @@ function aborted(stage: Stage): void {
 	stage.keepEarning(holder);
 	stage.wait(10, 40);
 	if (hasWarned(server, since, "[edits_dropped]"))
-		stage.book.broken(keyOf(1), "an aborted trade has dropped later edits");
+		stage.oracle.broken(keyOf(1), "an aborted trade has dropped later edits");
 }
 
 /** A commit's last write of one record gets no answer, and the server crashes before it knows more. */
@@ -87,8 +87,8 @@ function unsettled(stage: Stage): void {
 	} as const;
 	stage.fail(30, { ...write, effect: "loseAnswer" });
 	if (kind === "trade") begin(stage, true);
-	else if (kind === "purchase") server.spawn(() => holder.market.buy(2));
-	else server.spawn(() => holder.market.transactOnce([stage.profileOf(holder, 2)!], 1, {}));
+	else if (kind === "purchase") server.spawn(() => holder.commits.buy(2));
+	else server.spawn(() => holder.commits.transactOnce([stage.profileOf(holder, 2)!], 1, {}));
 	stage.wait(3, 12);
 	server.crash();
 }
@@ -117,24 +117,24 @@ function heldLetters(stage: Stage): void {
 	stage.fail(10, { service: "DataStore", server, key: keyOf(1), effect: "delay", seconds: random.between(3, 8) });
 	begin(stage, random.chance(0.5));
 	const sender = stage.pick([holder, stage.other]);
-	stage.keepDoing(sender, 1, () => sender.mail.send(keyOf(random.integer(3, 4)), 0));
+	stage.keepDoing(sender, 1, () => sender.messages.send(keyOf(random.integer(3, 4)), 0));
 	stage.wait(2, 6);
 	server.crash();
 }
 
 /** A server closes with a payment for a guild, whose transaction on another server is slow, and has to commit. */
 function passerBy(stage: Stage): void {
-	const { world, random, holder, other, book } = stage;
+	const { world, random, holder, other, oracle } = stage;
 	const seconds = random.between(2, 6);
 	stage.fail(10, { service: "DataStore", store: MARKER_STORE, server: holder.server, effect: "delay", seconds });
-	const parties = [stage.profileOf(holder, 1)!, holder.server.run(() => holder.hall.profile(GUILD)!)];
-	holder.server.spawn(() => holder.market.transactOnce(parties, 2, {}));
+	const parties = [stage.profileOf(holder, 1)!, holder.server.run(() => holder.lockless.profile(GUILD)!)];
+	holder.server.spawn(() => holder.commits.transactOnce(parties, 2, {}));
 	stage.wait(0.5, 3);
-	other.server.run(() => other.hall.pay(GUILD));
+	other.server.run(() => other.lockless.pay(GUILD));
 	stage.close(other);
 	world.wait(30);
-	if (book.counts.has("reader's abort beat a living coordinator"))
-		book.broken(GUILD, "a closing server has aborted a young commit");
+	if (oracle.counts.has("reader's abort beat a living coordinator"))
+		oracle.broken(GUILD, "a closing server has aborted a young commit");
 }
 
 export const COMMIT_DRILLS: ReadonlyArray<Drill> = [

@@ -1,27 +1,27 @@
 import { Injections } from "../../../kit/chaos/injections";
 import { SeededRandom } from "../../../kit/cloud/random";
-import { Book } from "../book";
-import { heal } from "../healing";
-import { CALM, Game } from "../lobby";
-import { drawWorld } from "../platforms";
-import { SideReport } from "../sideGame";
-import { failureText } from "../timeline";
-import { Workload } from "../workload";
+import { Oracle } from "../oracle/oracle";
+import { heal } from "../main/finalChecks";
+import { CALM, Game } from "../main/lobby";
+import { drawWorld } from "../common/platforms";
+import { SideReport } from "../common/sideGame";
+import { failureText } from "../oracle/failureText";
+import { Workload } from "../main/workload";
 import { COMMIT_DRILLS } from "./commits";
 import { LOCK_DRILLS } from "./locks";
 import { SIZE, Stage } from "./stage";
 
 const DRILLS = [...LOCK_DRILLS, ...COMMIT_DRILLS];
 
-/** Mishaps that the main game's weather brings together too rarely, before its judges. Seeds take the drills in turn. */
+/** Combinations of faults that the main game draws too rarely, with the same checks. Seeds take the drills in turn. */
 export function playDrill(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("drill");
 	const { name, play, bulkyShare = 0, awaitsSweep } = DRILLS[seed % DRILLS.size()];
 	const world = drawWorld({ seed, profile: random.chance(0.3) ? "fast" : "live" });
-	const book = new Book(world);
+	const oracle = new Oracle(world);
 	const rules: Game = {
 		...CALM,
-		book,
+		oracle,
 		random,
 		injections: new Injections(world, new Set()),
 		isCalm: false,
@@ -38,12 +38,12 @@ export function playDrill(seed: number): SideReport {
 			heal(world, rules, new Workload(world, rules, SIZE), SIZE);
 		}),
 	);
-	const hasFailed = !isOk || !book.violations.isEmpty();
+	const hasFailed = !isOk || !oracle.violations.isEmpty();
 	return {
 		failure: hasFailed
-			? failureText(`seed ${seed}, its drill (${name})`, world, book, isOk ? undefined : cause)
+			? failureText(`seed ${seed}, its drill (${name})`, world, oracle, isOk ? undefined : cause)
 			: undefined,
-		counts: book.counts,
+		counts: oracle.counts,
 		trace: () => world.trace.toText(),
 	};
 }

@@ -1,6 +1,6 @@
-import { UNJUDGED, WALLETS } from "../book";
-import { keyOf } from "../lobby";
-import { StoredTails, TAILS } from "../tailLog";
+import { UNJUDGED, WALLETS } from "../oracle/oracle";
+import { keyOf } from "../main/lobby";
+import { StoredTails, TAILS } from "../common/tailLog";
 import { Drill, Stage } from "./stage";
 
 /** A request, a second for the release, the logged release, the reply and a load; the first request may come before the subscription. */
@@ -70,7 +70,7 @@ function loggedReleases(stage: Stage): void {
 	const since = world.now();
 	while (stage.profileOf(other, 1) === undefined && world.now() - since < LOGGED_HOP_SECONDS) world.wait(0.25);
 	if (stage.profileOf(other, 1) === undefined)
-		stage.book.broken(keyOf(1), "a holder that cannot save keeps its player out");
+		stage.oracle.broken(keyOf(1), "a holder that cannot save keeps its player out");
 	if (random.chance(0.5)) outage.remove();
 	stage.move(1, holder);
 	for (const _ of $range(1, 3)) {
@@ -137,13 +137,13 @@ function sweep(stage: Stage): void {
 		return spill !== undefined && [...spill.T].some(([, tails]) => tails.has(UNJUDGED));
 	};
 	if (other.server.run(() => other.driver.erase(UNJUDGED)).success && hasTail())
-		stage.book.broken(UNJUDGED, "an erased player's tail is in the spill");
+		stage.oracle.broken(UNJUDGED, "an erased player's tail is in the spill");
 	const isOld = random.chance(0.5);
 	if (isOld) world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
 	else world.faults.add({ service: "DataStore", store: WALLETS, effect: "failBefore" });
 	world.wait(isOld ? 1800 : random.between(900, 1500));
 	if (isOld && world.store(TAILS).info(server.jobId) !== undefined)
-		stage.book.broken(server.jobId, "no sweep finds a crashed server within 30 minutes");
+		stage.oracle.broken(server.jobId, "no sweep finds a crashed server within 30 minutes");
 }
 
 export const LOCK_DRILLS: ReadonlyArray<Drill> = [

@@ -2,10 +2,10 @@ import { Fault } from "../../../kit/cloud/faults";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";
 import { Profile } from "../../../src/session/profile";
-import { Book } from "../book";
-import { GameSize } from "../gameSize";
-import { Holdings } from "../holdings";
-import { Game, Lobby } from "../lobby";
+import { Oracle } from "../oracle/oracle";
+import { GameSize } from "../main/gameSize";
+import { Holdings } from "../main/holdings";
+import { Game, Lobby } from "../main/lobby";
 
 export const SIZE: GameSize = { users: 4, servers: 2, guilds: 1, seconds: 60, pace: 1 };
 /** Servers trust each other's silence after 13 s of heartbeats. */
@@ -24,15 +24,15 @@ export interface Drill {
 export class Stage {
 	public readonly world: World;
 	public readonly random: SeededRandom;
-	public readonly book: Book;
+	public readonly oracle: Oracle;
 	public readonly holder: Lobby;
 	public readonly other: Lobby;
 	public isOver = false;
 
 	public constructor(public readonly rules: Game) {
 		this.random = rules.random;
-		this.book = rules.book;
-		this.world = rules.book.world;
+		this.oracle = rules.oracle;
+		this.world = rules.oracle.world;
 		this.holder = this.open();
 		this.wait(0, 3);
 		this.other = this.open();

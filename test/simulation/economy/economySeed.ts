@@ -5,13 +5,13 @@ import { World } from "../../../kit/cloud/world";
 import { EscrowOutcome, Profile, Result, transaction } from "../../../src";
 import { Terms } from "../judge/edit";
 import { Judge } from "../judge/judge";
-import { keyOf } from "../lobby";
-import { Findings, SideReport } from "../sideGame";
-import { drawSwitches } from "../weather";
+import { keyOf } from "../main/lobby";
+import { Findings, SideReport } from "../common/sideGame";
+import { drawSwitches } from "../common/faultPlan";
 import { hasOpenRequest, problemsIn, soldSerials, statusOf } from "./audit";
 import { APIS, BANK, Bazaar, BazaarOptions, Guest, Order, SWORD_PRICE, Wallet } from "./bazaar";
-import { drawWorld } from "../platforms";
-import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../recovery";
+import { drawWorld } from "../common/platforms";
+import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../common/recoveryBound";
 
 const KEYS = [BANK, "Stall_1", "Stall_2"];
 const LOT_PRICE = 5;

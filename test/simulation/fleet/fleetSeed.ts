@@ -6,11 +6,11 @@ import { World } from "../../../kit/cloud/world";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
 import { Judge } from "../judge/judge";
 import { SeedReport } from "../runSeed";
-import { Findings } from "../sideGame";
+import { Findings } from "../common/sideGame";
 import { History, Library, MAIL, Session, STORE } from "./games";
 import { Histories } from "./history";
 import { Kind, Member, startMember } from "./member";
-import { drawWorld, FOR_ORIGINALS } from "../platforms";
+import { drawWorld, FOR_ORIGINALS } from "../common/platforms";
 
 /** What a long search has to come by. */
 export const RARE_STATES = [

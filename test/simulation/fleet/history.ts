@@ -1,6 +1,6 @@
 import { World } from "../../../kit/cloud/world";
 import { SharedRecord } from "../../../src/sharing/format";
-import { Findings } from "../sideGame";
+import { Findings } from "../common/sideGame";
 import { History, MAIL, STORE } from "./games";
 
 function continues(later: ReadonlyArray<string>, earlier: ReadonlyArray<string>): boolean {

@@ -2,15 +2,15 @@ import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";
 import { DeepReadonly } from "../../../src/data/deepReadonly";
 import { StoredMessage, StoredRecord } from "../../../src/record/types";
-import { KEPT } from "../keptLetters";
-import { keyOf } from "../lobby";
-import { SideReport } from "../sideGame";
+import { KEPT } from "../oracle/keptMessages";
+import { keyOf } from "../main/lobby";
+import { SideReport } from "../common/sideGame";
 import { audit } from "./audit";
 import { Crowd } from "./crowd";
 import { Ledger } from "./ledger";
 import { ABSENT, GUILD, idsOf, JUNK, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
-import { drawWorld } from "../platforms";
-import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../recovery";
+import { drawWorld } from "../common/platforms";
+import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../common/recoveryBound";
 
 const USERS = [...PLAYERS, ABSENT];
 /** Two seeds of seven. */

@@ -1,8 +1,8 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { Judge } from "../judge/judge";
-import { Told } from "../operations";
-import { Findings } from "../sideGame";
+import { Told } from "../oracle/commitChecker";
+import { Findings } from "../common/sideGame";
 import { idsOf, Move, PURSES } from "./purse";
 
 /** One click that has passed its check. */

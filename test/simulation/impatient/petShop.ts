@@ -10,10 +10,10 @@ import { Profile } from "../../../src/session/profile";
 import { Transactable } from "../../../src/transaction/context";
 import { trade } from "../../../src/transaction/trade";
 import { transaction } from "../../../src/transaction/transaction";
-import { runsAtOnce } from "../atOnce";
+import { runsAtOnce } from "../common/runsAtOnce";
 import { CommitSpan } from "../judge/commitSpans";
 import { Terms } from "../judge/edit";
-import { keyOf, userOf } from "../lobby";
+import { keyOf, userOf } from "../main/lobby";
 import { Act, Ledger } from "./ledger";
 import { apply, GUILD, idsOf, JUNK, Move, NEW_PURSE, PLAYERS, Purse, PURSES } from "./purse";
 

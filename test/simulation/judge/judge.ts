@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
-import { awaitRecovery, faultsEndedAt } from "../recovery";
+import { awaitRecovery, faultsEndedAt } from "../common/recoveryBound";
 import { judgeAhead } from "./ahead";
 import { CommitSpans } from "./commitSpans";
 import { CheckerContext } from "./checkerContext";

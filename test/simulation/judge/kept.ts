@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
-import { TAILS } from "../tailLog";
+import { TAILS } from "../common/tailLog";
 import { CheckerContext } from "./checkerContext";
 import { describe, Edit, Take } from "./edit";
 import { Exemption, EXEMPTIONS } from "./exemptions";

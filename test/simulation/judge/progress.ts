@@ -1,4 +1,4 @@
-import { LOCK_EXPIRY_SECONDS, RECOVERY_SECONDS } from "../recovery";
+import { LOCK_EXPIRY_SECONDS, RECOVERY_SECONDS } from "../common/recoveryBound";
 import { CheckerContext } from "./checkerContext";
 import { checkDeadlines, isSaveBlocked, saveDueAt } from "./deadlines";
 import { checkDrop, droppedAt } from "./drops";

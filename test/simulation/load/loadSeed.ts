@@ -4,8 +4,8 @@ import { BrownoutCase, CrowdCase } from "../../../bench/load/plan";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";
 import { TAILS_NAME } from "../../../src/tails/generation";
-import { drawWorld } from "../platforms";
-import { Findings, SideReport } from "../sideGame";
+import { drawWorld } from "../common/platforms";
+import { Findings, SideReport } from "../common/sideGame";
 
 function checkCrowd(world: World, plan: CrowdCase): void {
 	const result = playCrowd(world, plan);

@@ -1,6 +1,6 @@
 import { SeededRandom } from "../../../kit/cloud/random";
-import { drawWorld } from "../platforms";
-import { Findings, SideReport } from "../sideGame";
+import { drawWorld } from "../common/platforms";
+import { Findings, SideReport } from "../common/sideGame";
 import { SCENES } from "./scenes";
 import { Town } from "./town";
 

@@ -2,7 +2,7 @@ import { Injections } from "../../../kit/chaos/injections";
 import { Fault } from "../../../kit/cloud/faults";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { STORE } from "../fleet/games";
-import { makeWeather } from "../weather";
+import { makeFaultPlan } from "../common/faultPlan";
 import { keyOfSide, PETS, Shop } from "./shop";
 import { SIDES, Town } from "./town";
 
@@ -69,7 +69,7 @@ function rush(town: Town, random: SeededRandom): void {
 	const shops = [town.open(USERS), town.open([])];
 	const seconds = random.between(10, 50);
 	if (random.chance(0.6))
-		makeWeather(town.world, random, seconds, new Injections(town.world, new Set()), {
+		makeFaultPlan(town.world, random, seconds, new Injections(town.world, new Set()), {
 			isRich: false,
 			isBulky: false,
 		});

@@ -6,7 +6,7 @@ import { Api, Data, enter, Handle, idsOf, serviceApi, storeApi, template } from 
 import { PERIOD_SECONDS } from "../differential/game";
 import { CommitSpan } from "../judge/commitSpans";
 import { Terms } from "../judge/edit";
-import { keyOf } from "../lobby";
+import { keyOf } from "../main/lobby";
 import type { Town } from "./town";
 
 export const PETS = "Pets";

@@ -2,8 +2,8 @@ import { World } from "../../../kit/cloud/world";
 import { Data, idOfMessage, idsOf, template } from "../differential/apis";
 import { Library, STORE } from "../fleet/games";
 import { Judge } from "../judge/judge";
-import { endFaults, REJOIN_SECONDS } from "../recovery";
-import { Findings } from "../sideGame";
+import { endFaults, REJOIN_SECONDS } from "../common/recoveryBound";
+import { Findings } from "../common/sideGame";
 import { GUILD, GUILDS, keyOfSide, PETS, Shop, Side } from "./shop";
 
 export const SIDES: ReadonlyArray<Side> = ["coins", "pets"];

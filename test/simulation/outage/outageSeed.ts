@@ -3,8 +3,8 @@ import { OutageCase, OutageEvent, Trouble } from "../../../bench/outages/plan";
 import { playOutage } from "../../../bench/outages/play";
 import { missesOf, targetsOf } from "../../../bench/outages/targets";
 import { SeededRandom } from "../../../kit/cloud/random";
-import { drawWorld } from "../platforms";
-import { Findings, SideReport } from "../sideGame";
+import { drawWorld } from "../common/platforms";
+import { Findings, SideReport } from "../common/sideGame";
 import { HINDRANCES, playHinderedRedo } from "./hinderedRedo";
 
 const ENDS: ReadonlyArray<OutageEvent> = ["crash", "shutdown"];

@@ -1,7 +1,7 @@
 import { World } from "../../../kit/cloud/world";
 import { same } from "../assertions";
 import { Town } from "../../simulation/mixed/town";
-import { Findings } from "../../simulation/sideGame";
+import { Findings } from "../../simulation/common/sideGame";
 
 /** The judge of the search watches a server with a drop-in beside a driver. */
 function judged(play: (town: Town, world: World) => void): void {

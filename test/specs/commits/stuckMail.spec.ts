@@ -1,7 +1,7 @@
 import { World } from "../../../kit/cloud/world";
 import { keyOfSide } from "../../simulation/mixed/shop";
 import { SIDES, Town } from "../../simulation/mixed/town";
-import { Findings } from "../../simulation/sideGame";
+import { Findings } from "../../simulation/common/sideGame";
 import { same } from "../assertions";
 
 export = () => {

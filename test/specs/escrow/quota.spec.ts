@@ -2,7 +2,7 @@ import { World } from "../../../kit/cloud/world";
 import { Profile, stock, transaction } from "../../../src";
 import { BANK, Bazaar, Wallet } from "../../simulation/economy/bazaar";
 import { Town } from "../../simulation/mixed/town";
-import { Findings } from "../../simulation/sideGame";
+import { Findings } from "../../simulation/common/sideGame";
 import { must, same } from "../assertions";
 import { play, Shop } from "./fixture";
 

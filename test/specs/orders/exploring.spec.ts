@@ -1,7 +1,7 @@
-import { exploreOrders } from "../../simulation/exploreOrders";
-import { Order, orderText, parseOrder } from "../../simulation/order";
-import { OrderReport, playOrder } from "../../simulation/playOrder";
-import { SMALL_CASES } from "../../simulation/smallCases";
+import { exploreOrders } from "../../simulation/orders/exploreOrders";
+import { Order, orderText, parseOrder } from "../../simulation/orders/order";
+import { OrderReport, playOrder } from "../../simulation/orders/playOrder";
+import { SMALL_CASES } from "../../simulation/orders/smallCases";
 import { hashOf } from "../../simulation/traceHash";
 import { expectText } from "../assertions";
 

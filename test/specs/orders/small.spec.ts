@@ -1,5 +1,5 @@
-import { exploreOrders } from "../../simulation/exploreOrders";
-import { SMALL_CASES } from "../../simulation/smallCases";
+import { exploreOrders } from "../../simulation/orders/exploreOrders";
+import { SMALL_CASES } from "../../simulation/orders/smallCases";
 
 // Beside random seeds, all interleavings of small cases: every order of arrive, apply and respond up to a bound, in which
 // every invariant I1 to I16 holds. `npm run simulate -- --small` goes deeper.

@@ -2,7 +2,7 @@ import { withServer } from "../../../kit/cloud/simulate";
 import { audit } from "../../simulation/impatient/audit";
 import { Ledger } from "../../simulation/impatient/ledger";
 import { apply, NEW_PURSE, Purse } from "../../simulation/impatient/purse";
-import { Told } from "../../simulation/operations";
+import { Told } from "../../simulation/oracle/commitChecker";
 import { expectText } from "../assertions";
 
 interface Sale {

@@ -1,4 +1,4 @@
-import { NEW_WALLET } from "../../simulation/holdings";
+import { NEW_WALLET } from "../../simulation/main/holdings";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Desk, JOURNAL, KEY, OTHER } from "./desk";
 
@@ -24,7 +24,7 @@ function takenAt(seconds: number, lock: Parameters<Desk["lock"]>[1], prepare?: (
 
 /** Operation 1 of both records. */
 function begin(desk: Desk): void {
-	desk.book.operations.begin("trade", desk.s1, 0).keys = [KEY, OTHER];
+	desk.oracle.operations.begin("trade", desk.s1, 0).keys = [KEY, OTHER];
 }
 
 function point(desk: Desk): void {
@@ -65,8 +65,8 @@ export = () => {
 		});
 
 		it("I2: a lock without presence goes by the game's own age, and a dead server's at any", () => {
-			const soon = ({ book }: Desk): void => {
-				book.staleSeconds = 30;
+			const soon = ({ oracle }: Desk): void => {
+				oracle.staleSeconds = 30;
 			};
 			says("", takenAt(241, {}));
 			says("the lock of S1, which has no presence, was taken at the age of 239 s", takenAt(239, {}));
@@ -83,19 +83,21 @@ export = () => {
 				const first = desk.deposit(1);
 				desk.write(desk.record(desk.lock("a"), { deposits: [first] }));
 				const gift = { coins: 5, hasItem: true, key: KEY, server: desk.s1, isQueued: true };
-				const second = desk.book.deposit({ ...gift, session: 2 });
+				const second = desk.oracle.deposit({ ...gift, session: 2 });
 				const data = { deposits: [first, second], coins: 105, items: [second] };
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), data));
-				desk.book.acknowledge(KEY, [first, second], "a save");
+				desk.oracle.acknowledge(KEY, [first, second], "a save");
 			});
 		});
 
 		it("I4, I11: a load of a record that is not there, and a read of a deposit that is not stored", () => {
-			says("a load sees a record that is not stored", ({ book }) => book.expectSame(KEY, NEW_WALLET, "a load"));
+			says("a load sees a record that is not stored", ({ oracle }) =>
+				oracle.expectSame(KEY, NEW_WALLET, "a load"),
+			);
 			const read = (own: ReadonlyArray<number>) => (desk: Desk) => {
 				const id = desk.deposit(1);
 				desk.write(desk.record(desk.lock("a")));
-				desk.book.expectRead(KEY, { ...NEW_WALLET, deposits: [id] }, 0, new Set(own), "a read");
+				desk.oracle.expectRead(KEY, { ...NEW_WALLET, deposits: [id] }, 0, new Set(own), "a read");
 			};
 			says("", read([1]));
 			says("a read sees deposit 1, which is not stored", read([]));
@@ -149,16 +151,16 @@ export = () => {
 				begin(desk);
 				desk.journal("Preparing", [1]);
 				point(desk);
-				desk.book.operations.tell(desk.book.operations.all[0], "unknown");
+				desk.oracle.operations.tell(desk.oracle.operations.all[0], "unknown");
 				desk.journal("Committed", [1]);
-				desk.book.operations.tell(desk.book.operations.all[0], "committed");
+				desk.oracle.operations.tell(desk.oracle.operations.all[0], "committed");
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { operations: [1] }));
 				desk.write(desk.record(desk.lock("b", { Seq: 1 }), { operations: [1] }), desk.s1, OTHER);
 			};
 			says("", commit);
 			says("operation 1 is called failed, and is committed", (desk) => {
 				commit(desk);
-				desk.book.operations.tell(desk.book.operations.all[0], "failed");
+				desk.oracle.operations.tell(desk.oracle.operations.all[0], "failed");
 			});
 		});
 

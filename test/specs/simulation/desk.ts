@@ -4,8 +4,8 @@ import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Book, WALLETS } from "../../simulation/book";
-import { Holdings, NEW_WALLET } from "../../simulation/holdings";
+import { Oracle, WALLETS } from "../../simulation/oracle/oracle";
+import { Holdings, NEW_WALLET } from "../../simulation/main/holdings";
 import { holds } from "../assertions";
 
 export const KEY = "Player_1";
@@ -14,15 +14,15 @@ export const JOURNAL = "CKTxn_guid";
 
 /** A world in which records are written by hand, as servers would write them or never may, and what the search says. */
 export class Desk {
-	public readonly book: Book;
+	public readonly oracle: Oracle;
 	public readonly s1: Server;
 	public readonly s2: Server;
 
 	public constructor(public readonly world: World) {
-		this.book = new Book(world);
+		this.oracle = new Oracle(world);
 		this.s1 = world.startServer();
 		this.s2 = world.startServer();
-		for (const server of [this.s1, this.s2]) this.book.addServer(server, true);
+		for (const server of [this.s1, this.s2]) this.oracle.addServer(server, true);
 	}
 
 	/** A lock of a server; the first one of its session by itself. */
@@ -67,12 +67,12 @@ export class Desk {
 	/** One more deposit of a session on the record. Its number. */
 	public deposit(session: number, fields: { readonly coins?: number; readonly hasItem?: boolean } = {}): number {
 		const { coins = 0, hasItem = false } = fields;
-		return this.book.deposit({ coins, hasItem, key: KEY, server: this.s1, session, isQueued: false });
+		return this.oracle.deposit({ coins, hasItem, key: KEY, server: this.s1, session, isQueued: false });
 	}
 
 	/** What was broken since it was asked last. */
 	public said(): string {
-		const { violations } = this.book;
+		const { violations } = this.oracle;
 		const texts = violations.map(({ text }) => text);
 		violations.clear();
 		return texts.join("; ");

@@ -3,14 +3,14 @@ import { StoredRecord } from "../../../src/record/types";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { simulate } from "../../../kit/cloud/simulate";
-import { Book, GUILDS, WALLETS } from "../../simulation/book";
-import { GameSize } from "../../simulation/gameSize";
-import { heal } from "../../simulation/healing";
-import { NEW_WALLET } from "../../simulation/holdings";
+import { Oracle, GUILDS, WALLETS } from "../../simulation/oracle/oracle";
+import { GameSize } from "../../simulation/main/gameSize";
+import { heal } from "../../simulation/main/finalChecks";
+import { NEW_WALLET } from "../../simulation/main/holdings";
 import { Injections } from "../../../kit/chaos/injections";
-import { CALM, Game, Lobby } from "../../simulation/lobby";
+import { CALM, Game, Lobby } from "../../simulation/main/lobby";
 import { World } from "../../../kit/cloud/world";
-import { Workload } from "../../simulation/workload";
+import { Workload } from "../../simulation/main/workload";
 import { expectText } from "../assertions";
 
 const SIZE: GameSize = { users: 1, servers: 1, guilds: 0, seconds: 1, pace: 1 };
@@ -24,9 +24,9 @@ function healed(
 ): string {
 	let said = "";
 	simulate({ seed: 1 }, (world) => {
-		const book = new Book(world);
+		const oracle = new Oracle(world);
 		const rules: Game = {
-			book,
+			oracle,
 			random: new SeededRandom(1),
 			injections: new Injections(world, new Set(["skew"])),
 			...CALM,
@@ -38,7 +38,7 @@ function healed(
 		world.wait(20);
 		play(lobby, rules, workload);
 		heal(world, rules, workload, size);
-		said = book.violations.map(({ key, text }) => `${key}: ${text}`).join("; ");
+		said = oracle.violations.map(({ key, text }) => `${key}: ${text}`).join("; ");
 	});
 	return said;
 }
@@ -49,7 +49,7 @@ function healed(
  */
 function acquireLate(lobby: Lobby, store: string, key: string): void {
 	const { server, rules } = lobby;
-	const { world } = rules.book;
+	const { world } = rules.oracle;
 	const record = world.store(store).get<StoredRecord>(key);
 	if (record === undefined || record.Lock !== undefined) {
 		world.after(0.01, () => acquireLate(lobby, store, key));
@@ -64,9 +64,9 @@ export = () => {
 	describe("a game that has healed: the search tells", () => {
 		it("nothing, where a user came, earned and left", () => {
 			expect(
-				healed((lobby, { book }) => {
+				healed((lobby, { oracle }) => {
 					lobby.join(1);
-					book.world.wait(5);
+					oracle.world.wait(5);
 					for (const player of lobby.playersOf(1)) lobby.earn(player);
 				}),
 			).to.equal("");
@@ -76,7 +76,7 @@ export = () => {
 			const landing = (seconds: number) =>
 				healed(
 					(_lobby, rules) => {
-						const { world } = rules.book;
+						const { world } = rules.oracle;
 						const older = new Lobby(rules, {}, false);
 						rules.lobbies.push(older);
 						older.join(1);
@@ -94,41 +94,41 @@ export = () => {
 		});
 
 		it("I4: a deposit that never leaves its server", () => {
-			const said = healed(({ server }, { book }) => {
-				book.edits.made(server, LEFT, 1);
-				book.world.wait(5);
+			const said = healed(({ server }, { oracle }) => {
+				oracle.edits.made(server, LEFT, 1);
+				oracle.world.wait(5);
 			});
 			expectText(said, "Player_9: edit 1 of S1, made at 20.000, is in no write by 25.000");
 		});
 
 		it("I13: an operation that is never answered", () => {
 			expect(
-				healed((lobby, { book }) => {
-					const operation = book.operations.begin("trade", lobby.server, 0);
+				healed((lobby, { oracle }) => {
+					const operation = oracle.operations.begin("trade", lobby.server, 0);
 					operation.keys = [LEFT];
-					lobby.market.open.add(operation);
+					lobby.commits.open.add(operation);
 				}),
 			).to.equal("Player_9: operation 1 on S1 is never answered");
 		});
 
 		it("I14: a transaction and a trade that are left on a record, and a marker that nothing needs", () => {
 			expect(
-				healed((lobby, { book }) => {
+				healed((lobby, { oracle }) => {
 					const Pending = { Id: "tx", Data: NEW_WALLET, Migrations: [], JobId: lobby.server.jobId };
 					const record = { Data: NEW_WALLET, Meta: { Turn: 1, Migrations: [] }, Pending };
-					book.world.store(WALLETS).set(LEFT, record, { writer: lobby.server.name });
+					oracle.world.store(WALLETS).set(LEFT, record, { writer: lobby.server.name });
 				}),
 			).to.equal("Player_9: a transaction is left on the record");
 			expect(
-				healed((lobby, { book }) => {
+				healed((lobby, { oracle }) => {
 					const PendingTransaction = { Key: "CKTxn_guid", Token: "journal" };
 					const record = { Data: NEW_WALLET, Meta: { Turn: 1, Migrations: [], PendingTransaction } };
-					book.world.store(WALLETS).set(LEFT, record, { writer: lobby.server.name });
+					oracle.world.store(WALLETS).set(LEFT, record, { writer: lobby.server.name });
 				}),
 			).to.equal("Player_9: it points at a journal that is gone; Player_9: a trade is left on the record");
 			expect(
-				healed((lobby, { book }) => {
-					book.world.store(MARKER_STORE).set("tx", "aborted", { writer: lobby.server.name });
+				healed((lobby, { oracle }) => {
+					oracle.world.store(MARKER_STORE).set("tx", "aborted", { writer: lobby.server.name });
 				}),
 			).to.equal("CK: 0 journals and 1 markers are left behind in calm");
 		});
@@ -157,7 +157,7 @@ export = () => {
 		it("I3: a player who is handed over for a load that nobody of the game has made", () => {
 			const handOver = (isEntered: boolean) =>
 				healed((lobby, rules) => {
-					const { world } = rules.book;
+					const { world } = rules.oracle;
 					lobby.join(1);
 					world.wait(5);
 					const other = new Lobby(rules, {}, true);
@@ -183,9 +183,9 @@ export = () => {
 			it(`${what} that was acquired late, after all were over`, () => {
 				const counts = new Array<Map<string, number>>();
 				const said = healed(
-					(lobby, { book }) => {
+					(lobby, { oracle }) => {
 						acquireLate(lobby, store, key);
-						counts.push(book.counts);
+						counts.push(oracle.counts);
 					},
 					{ size: { ...SIZE, guilds: 1 } },
 				);
@@ -199,7 +199,7 @@ export = () => {
 				healed((_, rules) => {
 					const other = new Lobby(rules, {}, true);
 					rules.lobbies.push(other);
-					rules.book.edits.made(other.server, LEFT, 1);
+					rules.oracle.edits.made(other.server, LEFT, 1);
 					other.closing = true;
 					if (standsStill) other.server.pause();
 					other.server.shutdown();
@@ -211,8 +211,8 @@ export = () => {
 		it("calls that fail since the services of a closing server have gone, or since budgets ran dry lately", () => {
 			const cause = new BatonError("roblox", "it is gone", { kind: "closing" });
 			const failing = (before: (lobby: Lobby, world: World) => void) =>
-				healed((lobby, { book }) => {
-					before(lobby, book.world);
+				healed((lobby, { oracle }) => {
+					before(lobby, oracle.world);
 					lobby.expectCalm(LEFT, cause, []);
 					lobby.closing = false;
 				});
@@ -233,7 +233,7 @@ export = () => {
 
 		it("a read that is held back, but only after 20 s of a low request budget", () => {
 			const heldBack = (lowSeconds: number) =>
-				healed((lobby, { book: { world } }) => {
+				healed((lobby, { oracle: { world } }) => {
 					world.wait(30);
 					for (const back of $range(1, lowSeconds))
 						lobby.server.dataStores.budgetsTold.set(math.floor(world.now()) - back, 0);

@@ -7,9 +7,9 @@ import { ok } from "../../../src/result";
 import { Coverage, GapCause } from "../../../src/tails/coverage";
 import { Terms } from "../../simulation/judge/edit";
 import { Judge, SESSION } from "../../simulation/judge/judge";
-import { endFaults } from "../../simulation/recovery";
-import { Findings } from "../../simulation/sideGame";
-import { TAILS } from "../../simulation/tailLog";
+import { endFaults } from "../../simulation/common/recoveryBound";
+import { Findings } from "../../simulation/common/sideGame";
+import { TAILS } from "../../simulation/common/tailLog";
 import { expectText, same } from "../assertions";
 
 const STORE = "Logs";

@@ -2,9 +2,9 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { FENCED_SEQ } from "../../../src/record/shape";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { breaks, Desk, JOURNAL, KEY, OTHER } from "./desk";
-import { WALLETS } from "../../simulation/book";
-import { judgeHands } from "../../simulation/hands";
-import { NEW_WALLET } from "../../simulation/holdings";
+import { WALLETS } from "../../simulation/oracle/oracle";
+import { checkOverlappingWrites } from "../../simulation/oracle/overlappingWrites";
+import { NEW_WALLET } from "../../simulation/main/holdings";
 
 /** A session of S1 that has written once. */
 function opened(desk: Desk): void {
@@ -14,7 +14,7 @@ function opened(desk: Desk): void {
 
 /** Both records point at a journal that is not decided; operation 1 is theirs. */
 function prepared(desk: Desk): void {
-	const operation = desk.book.operations.begin("trade", desk.s1, 0);
+	const operation = desk.oracle.operations.begin("trade", desk.s1, 0);
 	operation.keys = [KEY, OTHER];
 	desk.journal("Preparing", [1]);
 	const meta = { PendingTransaction: { Key: JOURNAL, Token: "journal" } };
@@ -24,7 +24,7 @@ function prepared(desk: Desk): void {
 
 /** S1 waits with a transaction's outcome on the record; operation 1 is in it. */
 function pending(desk: Desk): void {
-	const operation = desk.book.operations.begin("transaction", desk.s1, 0);
+	const operation = desk.oracle.operations.begin("transaction", desk.s1, 0);
 	operation.keys = [KEY];
 	desk.write({
 		...desk.record(desk.lock("a")),
@@ -192,7 +192,7 @@ export = () => {
 			);
 			breaks("deposit 1 was refused, and is stored", opened, (desk) => {
 				const id = desk.deposit(1);
-				desk.book.deposits[id - 1].isRefused = true;
+				desk.oracle.deposits[id - 1].isRefused = true;
 				desk.write(desk.record(desk.lock("a", { Seq: 2 }), { deposits: [id] }));
 			});
 		});
@@ -246,7 +246,7 @@ export = () => {
 				simulate({ seed: 1 }, (world) => {
 					const desk = new Desk(world);
 					prepare(Seq)(desk);
-					expect(desk.book.pages[0].isLast("a")).to.equal(Seq !== FENCED_SEQ);
+					expect(desk.oracle.checkers[0].isLast("a")).to.equal(Seq !== FENCED_SEQ);
 				});
 			}
 		});
@@ -261,16 +261,16 @@ export = () => {
 			breaks(
 				"tells that deposit 1 is stored, and it is not",
 				(desk) => desk.deposit(1),
-				(desk) => desk.book.acknowledge(KEY, [1], "a save"),
+				(desk) => desk.oracle.acknowledge(KEY, [1], "a save"),
 			);
 			const acknowledged = (desk: Desk): void => {
 				withDeposit(desk);
-				desk.book.acknowledge(KEY, [1], "a save");
+				desk.oracle.acknowledge(KEY, [1], "a save");
 				desk.world.wait(1);
-				desk.book.expectAcknowledged(KEY, [1], desk.world.now(), "a load");
+				desk.oracle.expectAcknowledged(KEY, [1], desk.world.now(), "a load");
 			};
 			breaks("a load does not see deposit 1, acknowledged before", acknowledged, (desk) =>
-				desk.book.expectAcknowledged(KEY, [], desk.world.now(), "a load"),
+				desk.oracle.expectAcknowledged(KEY, [], desk.world.now(), "a load"),
 			);
 		});
 	});
@@ -281,9 +281,9 @@ export = () => {
 				"a load sees 0 deposits, 0 operations, 99 coins",
 				(desk) => {
 					opened(desk);
-					desk.book.expectSame(KEY, NEW_WALLET, "a load");
+					desk.oracle.expectSame(KEY, NEW_WALLET, "a load");
 				},
-				(desk) => desk.book.expectSame(KEY, { ...NEW_WALLET, coins: 99 }, "a load"),
+				(desk) => desk.oracle.expectSame(KEY, { ...NEW_WALLET, coins: 99 }, "a load"),
 			);
 		});
 
@@ -292,9 +292,9 @@ export = () => {
 				"a read sees operation 1, which is not stored",
 				(desk) => {
 					opened(desk);
-					desk.book.expectRead(KEY, NEW_WALLET, 0, new Set(), "a read");
+					desk.oracle.expectRead(KEY, NEW_WALLET, 0, new Set(), "a read");
 				},
-				(desk) => desk.book.expectRead(KEY, { ...NEW_WALLET, operations: [1] }, 0, new Set(), "a read"),
+				(desk) => desk.oracle.expectRead(KEY, { ...NEW_WALLET, operations: [1] }, 0, new Set(), "a read"),
 			);
 			breaks(
 				"which nobody could find since it began",
@@ -305,7 +305,7 @@ export = () => {
 					desk.write(desk.record(desk.lock("a", { Seq: 2 }), { deposits: [1] }));
 					desk.world.wait(5);
 				},
-				(desk) => desk.book.expectRead(KEY, NEW_WALLET, desk.world.now() - 2, new Set(), "a read"),
+				(desk) => desk.oracle.expectRead(KEY, NEW_WALLET, desk.world.now() - 2, new Set(), "a read"),
 			);
 		});
 	});
@@ -416,23 +416,23 @@ export = () => {
 
 	describe("I5, honest answers, and I10, exactly once: the search tells", () => {
 		it("committed where not all have it, failed where it is, and failed where it commits later", () => {
-			const operation = ({ book }: Desk) => book.operations.all[0];
+			const operation = ({ oracle }: Desk) => oracle.operations.all[0];
 			breaks("operation 1 is called committed, and 0 of 2 have it", prepared, (desk) =>
-				desk.book.operations.tell(operation(desk), "committed"),
+				desk.oracle.operations.tell(operation(desk), "committed"),
 			);
 			const committed = (desk: Desk): void => {
 				prepared(desk);
 				desk.journal("Committed", [1]);
-				desk.book.operations.tell(operation(desk), "committed");
+				desk.oracle.operations.tell(operation(desk), "committed");
 			};
 			breaks("operation 1 is called failed, and is committed", committed, (desk) =>
-				desk.book.operations.tell(operation(desk), "failed"),
+				desk.oracle.operations.tell(operation(desk), "failed"),
 			);
 			breaks(
 				"operation 1 was called failed, and commits",
 				(desk) => {
 					prepared(desk);
-					desk.book.operations.tell(operation(desk), "failed");
+					desk.oracle.operations.tell(operation(desk), "failed");
 				},
 				(desk) => desk.journal("Committed", [1]),
 			);
@@ -499,12 +499,12 @@ export = () => {
 					send(desk, JOURNAL);
 					desk.s1.spawn(() => desk.s1.platform.dataStores.GetDataStore(WALLETS).GetAsync(KEY));
 					desk.world.wait(1);
-					judgeHands(desk.book);
+					checkOverlappingWrites(desk.oracle);
 				},
 				(desk) => {
 					send(desk);
 					send(desk);
-					judgeHands(desk.book);
+					checkOverlappingWrites(desk.oracle);
 				},
 			);
 		});
@@ -518,21 +518,22 @@ export = () => {
 					desk.world.wait(5);
 					send(desk);
 					desk.world.wait(1);
-					judgeHands(desk.book);
+					checkOverlappingWrites(desk.oracle);
 				},
 				(desk) => {
 					hang(desk);
 					send(desk);
 					desk.world.wait(4.9);
 					send(desk);
-					judgeHands(desk.book);
+					checkOverlappingWrites(desk.oracle);
 				},
 			);
 		});
 	});
 
 	describe("messages: the search tells", () => {
-		const letter = ({ book, s1 }: Desk, isPlain = true) => book.letters.begin({ key: KEY, server: s1, isPlain }).id;
+		const letter = ({ oracle, s1 }: Desk, isPlain = true) =>
+			oracle.letters.begin({ key: KEY, server: s1, isPlain }).id;
 		const inbox = (...ids: ReadonlyArray<number>) => ({
 			Inbox: ids.map((id) => ({ Id: `1~${id}`, Name: "letter", Value: id })),
 		});
@@ -558,10 +559,10 @@ export = () => {
 		it("rule 9.2: one that is called sent and is not there, or called failed and is", () => {
 			breaks("letter 3 was called sent, and is not", waits, (desk) => {
 				letter(desk);
-				desk.book.letters.tell(desk.book.letters.all[2], "sent");
+				desk.oracle.letters.tell(desk.oracle.letters.all[2], "sent");
 			});
-			breaks("letter 1 was called failed, and is sent", waits, ({ book }) =>
-				book.letters.tell(book.letters.all[0], "failed"),
+			breaks("letter 1 was called failed, and is sent", waits, ({ oracle }) =>
+				oracle.letters.tell(oracle.letters.all[0], "failed"),
 			);
 		});
 

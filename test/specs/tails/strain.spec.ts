@@ -2,7 +2,7 @@ import { fillMemory, slowDown } from "../../../bench/strain";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { DataDriver } from "../../../src";
-import { playUnderStrain, Strain } from "../../simulation/strained";
+import { playUnderStrain, Strain } from "../../simulation/strained/strainedSeed";
 import { must } from "../assertions";
 import { Game, KEY, SETTLE_SECONDS } from "../game";
 import { Town, withSpill, withTown } from "./town";

@@ -14,12 +14,12 @@ end
 local require = servers.load(1, function(text)
 	emit({ type = "log", text = text })
 end)
-local exploreOrders = require("test", "simulation", "exploreOrders").exploreOrders
-local playOrder = require("test", "simulation", "playOrder").playOrder
-local parseOrder = require("test", "simulation", "order").parseOrder
+local exploreOrders = require("test", "simulation", "orders", "exploreOrders").exploreOrders
+local playOrder = require("test", "simulation", "orders", "playOrder").playOrder
+local parseOrder = require("test", "simulation", "orders", "order").parseOrder
 local cases = {}
 local names = {}
-for _, small in require("test", "simulation", "smallCases").SMALL_CASES do
+for _, small in require("test", "simulation", "orders", "smallCases").SMALL_CASES do
 	cases[small.name] = small
 	table.insert(names, small.name)
 end

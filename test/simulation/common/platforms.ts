@@ -1,0 +1,64 @@
+import { LatencyProfileName } from "../../../kit/cloud/latency";
+import { SeededRandom } from "../../../kit/cloud/random";
+import { Switches } from "../../../kit/cloud/switches";
+import { World, WorldOptions } from "../../../kit/cloud/world";
+
+/** The positions that every game draws for what safety depends on, and nobody has measured or is promised. */
+export const DOUBTS: { readonly [K in keyof Switches]?: ReadonlyArray<Switches[K]> } = {
+	updateCache: ["off", "inOrder", "lateReplaces"],
+	updateBase: ["newest", "newest", "newest", "newest", "newest", "newest", "newest", "older"],
+	cacheMissing: [false, true],
+	ownWritesUpdateCache: [true, true, false],
+	cachedReadYields: [true, false],
+	keyThroughput: ["error", "wait"],
+	budgetTicks: [false, true],
+	removalKeepsHour: [true, false],
+	receivedCountsDeliveries: [true, false],
+	memoryStaleSeconds: [0, 0, 0, 0.1],
+	memoryUpdateAttempts: [3, 1],
+	cancelReturnsStored: [false, true],
+	strictConflicts: ["measured", "measured", true, false],
+	createdTimeSurvivesRemoval: [true, false],
+	handlerOrder: ["newestFirst", "oldestFirst"],
+	messageSentClock: ["cloud", "publisher"],
+	memoryWholeSeconds: [false, true],
+	memoryShortLivedUpdateFails: [false, true],
+};
+
+/** Half of the games that would play at `fast` play at `near`. */
+function speedOf(profile: LatencyProfileName, random: SeededRandom): LatencyProfileName {
+	return profile === "fast" && random.chance(0.5) ? "near" : profile;
+}
+
+type GameOptions = WorldOptions & { readonly seed: number; readonly profile: LatencyProfileName };
+
+const NAMES = [...(DOUBTS as unknown as Map<keyof Switches, unknown>)].map(([name]) => name).sort();
+
+/** The Roblox of a seed's game, drawn from {@link DOUBTS}. The game's own `switches` go first. */
+export function drawRoblox(options: GameOptions): WorldOptions {
+	const random = new SeededRandom(options.seed).fork("platform");
+	const drawn = new Map(NAMES.map((name) => [name, DOUBTS[name]![random.integer(0, DOUBTS[name]!.size() - 1)]]));
+	const switches = { ...(drawn as Partial<Switches>), ...options.switches };
+	// With `older` each write takes up to three calls, and only quick ones keep the times that the judges ask for.
+	return {
+		...options,
+		switches,
+		profile: switches.updateBase === "older" ? "fast" : speedOf(options.profile, random),
+	};
+}
+
+/** What the original libraries need: they never get past a version that is older than their own write. */
+export const FOR_ORIGINALS: Partial<Switches> = { updateBase: "newest", ownWritesUpdateCache: true };
+
+/** A world whose trace says first which Roblox it is. */
+export function newWorld(options: WorldOptions): World {
+	const world = new World(options);
+	const positions = NAMES.map((name) => `${name} ${world.switches[name]}`);
+	world.trace.note("Roblox", `is ${options.profile}, with ${positions.join(", ")}`);
+	return world;
+}
+
+/** Both in one. */
+export function drawWorld(options: GameOptions): World {
+	return newWorld(drawRoblox(options));
+}

@@ -1,0 +1,11 @@
+import { Server } from "../../../kit/cloud/server";
+
+/** Runs `body` in a thread of the calling server. Returns false if it has yielded; it goes on all the same. */
+export function runsAtOnce(server: Server, body: () => void): boolean {
+	let isOver = false;
+	server.task.spawn(() => {
+		body();
+		isOver = true;
+	});
+	return isOver;
+}

@@ -1,0 +1,39 @@
+import { StoredTail } from "../../../src/record/tail";
+
+/** The MemoryStore map of primary logs, and the data store of spills. */
+export const TAILS = "CKTails";
+
+export type Place = "primary" | "spill";
+
+/** The stored form of a primary log or a spill, as far as the search reads it. */
+export interface StoredTails {
+	readonly G: number;
+	readonly A?: number;
+	readonly X?: string;
+	readonly T: ReadonlyMap<string, ReadonlyMap<string, StoredTail>>;
+}
+
+/** A primary log without its tails, from its text: decoding every primary log would slow the search down. */
+export function headOf(text: string): Omit<StoredTails, "T"> {
+	const field = (name: string) => text.match(`"${name}":([^,}]+)`)[0] as string | undefined;
+	return { G: tonumber(field("G"))!, A: tonumber(field("A")), X: field("X") };
+}
+
+/** Where each server has stored its newest generation. */
+export class TailLog {
+	private readonly newest = new Map<string, { readonly G: number; readonly place: Place }>();
+
+	public constructor(private readonly count: (what: string) => void) {}
+
+	/** A value is being stored in one of a server's places. */
+	public push(jobId: string, place: Place, { G, A, X }: Omit<StoredTails, "T">): void {
+		const last = this.newest.get(jobId);
+		if (A !== undefined || X !== undefined || G <= (last?.G ?? 0)) return;
+		if (last !== undefined && last.place !== place) this.count(`tails moved to the ${place}`);
+		this.newest.set(jobId, { G, place });
+	}
+
+	public placeOf(jobId: string): Place | undefined {
+		return this.newest.get(jobId)?.place;
+	}
+}
