@@ -19,7 +19,14 @@ const luauFiles = [
 	"kit/api/**/*.ts",
 	"kit/chaos/**/*.ts",
 ];
-const toolFiles = ["tools/**/*.ts", "models/**/*.ts", "scenarios/results/*.ts", "kit/host/**/*.ts", "kit/cli/**/*.ts"];
+const toolFiles = [
+	"tools/**/*.ts",
+	"test/node/**/*.ts",
+	"models/**/*.ts",
+	"scenarios/results/*.ts",
+	"kit/host/**/*.ts",
+	"kit/cli/**/*.ts",
+];
 const serverFiles = ["server/**/*.ts"];
 const pageFiles = ["playground/**/*.ts", "playground/**/*.tsx"];
 

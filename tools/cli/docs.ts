@@ -1,16 +1,11 @@
-import { rmSync, writeFileSync } from "node:fs";
-import { copyFolder } from "../../kit/host/copyFolder.js";
-import { textOf } from "../lib/failure.ts";
-import { print, step } from "../lib/report.ts";
-import { fromRoot } from "../lib/root.ts";
-import { readArguments } from "../lib/usage.ts";
-import { buildPage, PAGE_FOLDER } from "../playground/build.ts";
+import { writeFileSync } from "node:fs";
 import { generateReferencePage, REFERENCE_PAGE } from "../docs/reference.ts";
-import { buildSite, serveSite, writeApi } from "../docs/site.ts";
-import { checkSite } from "../docs/siteCheck.ts";
+import { buildSite, serveSite } from "../docs/site.ts";
 import { generateWarningsPage, WARNINGS_PAGE } from "../docs/warnings.ts";
-
-const SITE = fromRoot("docs", ".vitepress", "dist");
+import { textOf } from "../lib/failure.ts";
+import { print } from "../lib/report.ts";
+import { readArguments } from "../lib/usage.ts";
+import { runTestFile } from "../suite/run.ts";
 
 const USAGE = `npm run docs              builds the manual as a site, with the API reference and the playground
 npm run docs -- --serve   also serves it on this computer, until Ctrl+C
@@ -30,12 +25,9 @@ if (values.write === true) {
 }
 
 try {
-	rmSync(fromRoot("docs", "api"), { recursive: true, force: true });
-	await step("API reference", writeApi);
-	await step("site", buildSite);
-	await buildPage();
-	copyFolder(PAGE_FOLDER, `${SITE}/try`);
-	if (values.check === true) await step("search, tabs and redirects", checkSite);
+	// The test builds the site itself.
+	if (values.check !== true) await buildSite();
+	else if (!(await runTestFile("test/node/browser/site.test.ts"))) process.exit(1);
 	print("The site is in docs/.vitepress/dist: static files, for any host.");
 	print(values.serve === true ? `Read it at ${(await serveSite()).url}` : "To read it here: npm run docs -- --serve");
 } catch (error) {

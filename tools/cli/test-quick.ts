@@ -2,8 +2,8 @@ import { checkChangedToolTypes, checkFormat, lintChanged } from "../lib/checks.t
 import { note, print, printFailures } from "../lib/report.ts";
 import { makePlaceWithReleases } from "../lib/testPlace.ts";
 import { finish } from "../suite/finish.ts";
-import { checkAreas, leftOutText, unmarkedLines } from "../suite/leftOut.ts";
-import { checkSpecs, type Results, selectionOf } from "../suite/specs.ts";
+import { checkAreas, unmarkedLines } from "../suite/leftOut.ts";
+import { checkSpecs, selectionOf } from "../suite/specs.ts";
 import { Tally } from "../suite/tally.ts";
 
 // `npm run test:quick` checks all types, lints what has changed since the last run, and runs the specs but for those that
@@ -12,12 +12,11 @@ const selection = { ...selectionOf(process.argv.slice(2)), leavesOut: "quick" };
 const tally = new Tally({ onFailures: printFailures });
 
 /** Compiling the place checks the types of all that becomes Luau. */
-async function specLane(): Promise<Results | undefined> {
+async function specLane(): Promise<void> {
 	const { place, missing } = await makePlaceWithReleases();
 	const results = await checkSpecs(tally, place, missing, selection);
 	if (selection.words.length === 0) checkAreas(tally, results);
 	for (const line of unmarkedLines(results)) note(line);
-	return results;
 }
 
 async function toolLane(): Promise<void> {
@@ -26,10 +25,6 @@ async function toolLane(): Promise<void> {
 	await tally.check("types of the tools and the page", checkChangedToolTypes);
 }
 
-const [results] = await Promise.all([tally.guard("specs", specLane), toolLane()]);
-if (results !== undefined) {
-	print(
-		`Left to npm run test:all: ${leftOutText(results)}, the tools' tests, the docs, the packages and the example games.`,
-	);
-}
+await Promise.all([tally.guard("specs", specLane), toolLane()]);
 finish(tally);
+print("npm run test:all also runs the slow specs and the Node tests.");

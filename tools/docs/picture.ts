@@ -1,8 +1,6 @@
-import { readFileSync, writeFileSync } from "node:fs";
-import { basename } from "node:path";
-import { StepFailure } from "../lib/failure.ts";
-import { fromRoot } from "../lib/root.ts";
+import { writeFileSync } from "node:fs";
 import type { Play } from "../../scenarios/results/case.ts";
+import { fromRoot } from "../lib/root.ts";
 import { playScenarios } from "../scenarios/play.ts";
 import { comparisonOf } from "./comparison.ts";
 
@@ -112,7 +110,9 @@ export function pictureOf({ coinsBefore, coinsAfter, waitSeconds, lostSeconds }:
 const fileOf = (name: string, theme: string): string => fromRoot("docs", "public", `${name}-${theme}.svg`);
 
 /** Plays the crash on the emulated cloud, with services as slow as Roblox's, and draws both pictures for each theme. */
-async function draw(place: string): Promise<ReadonlyArray<{ readonly path: string; readonly svg: string }>> {
+export async function drawPictures(
+	place: string,
+): Promise<ReadonlyArray<{ readonly path: string; readonly svg: string }>> {
 	const [played] = await playScenarios(place, { seed: 1, only: CASE, onProgress: () => {}, onLog: () => {} });
 	if (played === undefined) throw new Error(`the place has no case ${CASE}`);
 	const crash = crashOf(played.live);
@@ -124,13 +124,5 @@ async function draw(place: string): Promise<ReadonlyArray<{ readonly path: strin
 
 /** Writes the picture of a crash, which README.md and the home page show, and the comparison of "Benchmarks". */
 export async function writePictures(place: string): Promise<void> {
-	for (const { path, svg } of await draw(place)) writeFileSync(path, svg);
-}
-
-/** Sees that the stored pictures show what happens now. */
-export async function checkPictures(place: string): Promise<void> {
-	for (const { path, svg } of await draw(place)) {
-		if (readFileSync(path, "utf8").replaceAll("\r\n", "\n") === svg) continue;
-		throw new StepFailure(`${basename(path)} is not what happens now`, "Look why, then run npm run picture.");
-	}
+	for (const { path, svg } of await drawPictures(place)) writeFileSync(path, svg);
 }

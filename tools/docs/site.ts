@@ -1,7 +1,10 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFolder } from "../../kit/host/copyFolder.js";
 import { StepFailure } from "../lib/failure.ts";
 import { runNode } from "../lib/process.ts";
+import { step } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
+import { buildPage, PAGE_FOLDER } from "../playground/build.ts";
 import { BEHIND_OVERLOADS } from "../release/luauTypes.ts";
 import { gamesFirst, wiringNames } from "./apiIndex.ts";
 
@@ -25,7 +28,7 @@ function writeEntry(): string {
 }
 
 /** Writes the API's reference from the doc comments, as pages of the site. */
-export async function writeApi(): Promise<void> {
+async function writeApi(): Promise<void> {
 	const folder = writeEntry();
 	await run(
 		"the API's reference could not be written",
@@ -49,9 +52,15 @@ export async function writeApi(): Promise<void> {
 	writeFileSync(index, gamesFirst(readFileSync(index, "utf8"), wiring));
 }
 
-/** Builds the site; a link that leads nowhere fails it. */
-export function buildSite(): Promise<void> {
-	return run("the site could not be built", ["vitepress", "bin", "vitepress.js"], ["build", fromRoot("docs")]);
+/** Builds the site, with the API reference and the playground. Throws if a link is dead. */
+export async function buildSite(): Promise<void> {
+	rmSync(fromRoot("docs", "api"), { recursive: true, force: true });
+	await step("API reference", writeApi);
+	await step("site", () =>
+		run("the site could not be built", ["vitepress", "bin", "vitepress.js"], ["build", fromRoot("docs")]),
+	);
+	await buildPage();
+	copyFolder(PAGE_FOLDER, fromRoot("docs", ".vitepress", "dist", "try"));
 }
 
 /** Serves the built site on this computer, at a free port. */

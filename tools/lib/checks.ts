@@ -32,7 +32,7 @@ export function checkFormat(): Promise<void> {
 	);
 }
 
-/** TypeScript over `tools`, with the record server that they import, and the page. It looks anew only at what has changed. */
+/** Type-checks the Node code, with the parts of `server` that it imports, and the playground. Incremental. */
 export async function checkToolTypes(): Promise<void> {
 	for (const folder of ["tools", "playground"]) {
 		const remembered = fromRoot("node_modules", ".cache", "tsc", folder);
@@ -47,5 +47,5 @@ const NOT_OF_TOOLS = /^(\.git|node_modules|build|out|include|src|test|docs)$/;
 /** The same, if anything else was touched since it last passed. */
 export function checkChangedToolTypes(): Promise<void> {
 	const inputs = readdirSync(fromRoot()).filter((name) => !NOT_OF_TOOLS.test(name));
-	return unlessUnchanged("tool-types", { inputs }, checkToolTypes);
+	return unlessUnchanged("tool-types", { inputs: [...inputs, "test/node"] }, checkToolTypes);
 }

@@ -4,8 +4,7 @@ import { join } from "node:path";
 import { copyFolder } from "../../kit/host/copyFolder.js";
 import { makeModel } from "../release/model.ts";
 import { StepFailure } from "./failure.ts";
-import { writeGame } from "./kitGames.ts";
-import { type Finished, runNode } from "./process.ts";
+import { runKitSources, runKitSourcesIn, writeGame } from "./kitGames.ts";
 import { fromRoot } from "./root.ts";
 
 /** A game of `test/tutorials`, and the library that it runs on. */
@@ -22,15 +21,6 @@ const TUTORIALS: ReadonlyArray<Tutorial> = [
 	{ title: "ProfileService", game: "profileService", original: "profileservice/src" },
 	{ title: "Baton.ProfileService", game: "profileService" },
 ];
-
-/** Runs the kit's sources, which take their emulated cloud from the test place. */
-export function runKitSources(...args: ReadonlyArray<string>): Promise<Finished> {
-	return runKitSourcesIn(process.cwd(), args);
-}
-
-function runKitSourcesIn(cwd: string, args: ReadonlyArray<string>): Promise<Finished> {
-	return runNode(["--import", import.meta.resolve("tsx"), fromRoot("kit", "cli", "main.ts"), ...args], { cwd });
-}
 
 /** Writes a tutorial's Rojo project, with one of the modules in `test/tutorials` as its "chaos". */
 function projectOf({ title, game, original }: Tutorial, chaos: string, folder: string, model: string): string {

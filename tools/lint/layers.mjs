@@ -63,7 +63,6 @@ export const BOUNDARIES = [
 	},
 	{
 		files: ["tools/**/*.ts"],
-		ignores: ["tools/test/page.test.ts", "tools/playground/pageTests.ts"],
 		regex: "^(\\.\\./){2,}(test|playground)/",
 		message:
 			"A tool runs the tests and builds the page, and imports neither: what both need belongs into scenarios/.",

@@ -24,3 +24,9 @@ export async function packBaton(folder: string): Promise<void> {
 		rmSync(staging, { recursive: true, force: true });
 	}
 }
+
+/** Returns the path of the tarball that npm packs into `folder` for `@rbxts/<name>`. All packages have one version. */
+export function tarballIn(folder: string, name: string): string {
+	const { version } = JSON.parse(readFileSync(fromRoot("package.json"), "utf8")) as { version: string };
+	return join(folder, `rbxts-${name}-${version}.tgz`);
+}

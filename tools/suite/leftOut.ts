@@ -17,10 +17,6 @@ function byArea(results: Results): ReadonlyArray<readonly [string, ReadonlyArray
 	return [...areas].sort(([a], [b]) => a.localeCompare(b));
 }
 
-function isLeftOut({ status }: SpecResult): boolean {
-	return status === "leftOut";
-}
-
 /** The areas of which the quick run has played nothing. */
 export function emptyAreas(results: Results): ReadonlyArray<string> {
 	const isRun = ({ status }: SpecResult): boolean => status === "passed" || status === "failed";
@@ -33,14 +29,6 @@ export function checkAreas(tally: Tally, results: Results): void {
 		const message = "Every area needs a spec without [long].";
 		tally.fail({ path: `test/specs/${area}`, name: "no spec of this area has run", message, trace: "" });
 	}
-}
-
-/** How many specs were left out, in all and of each area. */
-export function leftOutText(results: Results): string {
-	const counts = byArea(results).map(([area, specs]) => ({ area, count: specs.filter(isLeftOut).length }));
-	const total = counts.reduce((sum, { count }) => sum + count, 0);
-	const areas = counts.filter(({ count }) => count > 0).map(({ area, count }) => `${area} ${count}`);
-	return `${total} specs that are [long] or further cases of a loop${total === 0 ? "" : ` (${areas.join(", ")})`}`;
 }
 
 /** A line for each of the slowest specs. On a busy computer any spec is slow, so this fails nothing. */

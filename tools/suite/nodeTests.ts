@@ -1,84 +1,95 @@
-import { readdirSync } from "node:fs";
-import { basename } from "node:path";
+import { relative, resolve } from "node:path";
 import { run } from "node:test";
+import type { TestEvent } from "node:test/reporters";
+import { stripVTControlCharacters } from "node:util";
+import { textOf } from "../lib/failure.ts";
 import { lackedIn } from "../lib/releases.ts";
-import { type Failure, skip, step } from "../lib/report.ts";
-import { fromRoot } from "../lib/root.ts";
-import type { Scope } from "./scope.ts";
+import { note, skip, step } from "../lib/report.ts";
+import { root } from "../lib/root.ts";
 import type { Tally } from "./tally.ts";
+import { usesBuilds } from "./testFiles.ts";
 
-function countSkip(tally: Tally, name: string, why: string): void {
-	const release = lackedIn(why);
+interface NodeOptions {
+	/** Whether to print each test with its duration. */
+	readonly listsTests?: boolean;
+	/** Runs only the tests whose title contains this text, in any case. */
+	readonly title?: string;
+}
+
+/** The reason with which Node 20 skips the tests that `title` excludes. Later versions omit them. */
+const NOT_SELECTED = "test name does not match pattern";
+
+/** Formats what a test threw. A `StepFailure` from another process keeps its fields, but not its class. */
+function messageOf({ cause, message }: Error): string {
+	if (!(cause instanceof Error)) return message;
+	if (!("details" in cause)) return textOf(cause);
+	return stripVTControlCharacters(`${cause.message}\n${String(cause.details)}`);
+}
+
+function countSkip(tally: Tally, name: string, reason: string | boolean): void {
+	const release = lackedIn(String(reason));
 	if (release !== undefined) return tally.lack(release, name);
 	tally.skipped += 1;
-	skip(name, "it cannot run on this computer");
+	skip(name, typeof reason === "string" ? reason : "it cannot run on this computer");
 }
 
-/** The files of `tools/test` that are too slow for `npm test`, or need the git history. */
-export const LONG_FILES = [
-	"commands",
-	"declarations",
-	"deskLists",
-	"durability",
-	"failures",
-	"kitCompile",
-	"layers",
-	"limits",
-	"live",
-	"mutate",
-	"operations",
-	"scripts",
-	"types",
-];
-
-/** Runs the tests of the tools themselves (`tools/test/*.test.ts`) with Node's test runner, and counts them. */
-export async function runNodeTests(tally: Tally, scope: Scope): Promise<void> {
-	const scopeOf = (name: string): Scope => (LONG_FILES.includes(basename(name, ".test.ts")) ? "rest" : "short");
-	const files = readdirSync(fromRoot("tools", "test"))
-		.filter((name) => name.endsWith(".test.ts") && (scope === "all" || scope === scopeOf(name)))
-		.map((name) => fromRoot("tools", "test", name));
-	await step(
-		"tests of the tools",
-		(progress) => runFiles(tally, files, progress),
-		(failed) => failed === 0,
-	);
-}
-
-/** Returns the number of failures. */
-function runFiles(tally: Tally, files: Array<string>, progress: (text: string) => void): Promise<number> {
-	let passed = 0;
-	let failed = 0;
-	const fail = (failure: Failure): void => {
-		failed += 1;
-		tally.fail(failure);
-	};
-	return new Promise((resolve, reject) => {
-		// The loader of this process goes on to the processes of the test files.
-		const stream = run({ files, concurrency: 2 });
-		// A file is reported as a test of its own name, and a suite besides its tests.
-		const isGroup = (data: { name: string; details: { type?: string } }): boolean =>
-			files.includes(data.name) || data.details.type === "suite";
-		stream.on("test:pass", (data) => {
-			if (data.skip !== undefined) countSkip(tally, data.name, String(data.skip));
-			if (isGroup(data) || data.skip !== undefined) return;
-			passed += 1;
-			progress(`${passed} passed`);
-		});
-		stream.on("test:fail", (data) => {
-			const error = data.details.error as Error & { cause?: unknown };
-			const cause = error.cause instanceof Error ? (error.cause.stack ?? error.cause.message) : String(error);
-			// A group that fails by itself is one that could not even start.
-			if (isGroup(data) && failed > 0) return;
-			fail({ path: data.file ?? "", name: data.name, message: cause, trace: "" });
-		});
-		stream.on("error", reject);
-		stream.on("end", () => {
-			if (passed === 0 && failed === 0) {
-				fail({ path: "tools/test", name: "(all)", message: "no test of the tools ran", trace: "" });
-			}
-			tally.passed += passed;
-			resolve(failed);
-		});
-		stream.resume();
+/** Runs test files on `node:test`, each in its own process, and counts their tests. Returns whether all passed. */
+async function runFiles(
+	tally: Tally,
+	files: ReadonlyArray<string>,
+	{ listsTests = false, title }: NodeOptions,
+	progress: (text: string) => void,
+): Promise<boolean> {
+	const paths = files.map((file) => resolve(root, file));
+	const literal = title?.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+	// The test processes inherit this process's TypeScript loader.
+	const events: AsyncIterable<TestEvent> = run({
+		files: paths,
+		concurrency: files.some(usesBuilds) ? 1 : 2,
+		testNamePatterns: literal === undefined ? undefined : new RegExp(literal, "i"),
 	});
+	const stderr = new Map<string, string>();
+	let counted = 0;
+	let isPassed = true;
+	const fail = (file: string, name: string, message: string): void => {
+		isPassed = false;
+		tally.fail({ path: relative(root, file), name, message, trace: "" });
+	};
+	for await (const { type, data } of events) {
+		if (type === "test:stdout") note(data.message.trimEnd());
+		if (type === "test:stderr") stderr.set(data.file, (stderr.get(data.file) ?? "") + data.message);
+		if (type === "test:diagnostic" && data.file !== undefined) note(`  ${data.message}`);
+		if (type === "test:dequeue" && paths.includes(data.name)) progress(relative(root, data.name));
+		if (type !== "test:pass" && type !== "test:fail") continue;
+		const { name, file = root, details } = data;
+		if (paths.includes(name)) {
+			// Node reports a file itself only if it has no test, or fails outside its tests.
+			fail(
+				name,
+				"(the file)",
+				type === "test:pass" ? "no test ran" : (stderr.get(name) ?? messageOf(data.details.error)),
+			);
+		} else if (type === "test:fail") fail(file, name, messageOf(data.details.error));
+		else if (details.type !== "suite" && data.skip !== NOT_SELECTED) {
+			counted += 1;
+			if (data.skip !== undefined) countSkip(tally, name, data.skip);
+			else {
+				tally.passed += 1;
+				if (listsTests) note(`  ✔ ${name} (${(details.duration_ms / 1000).toFixed(1)} s)`);
+			}
+		}
+	}
+	if (isPassed && counted === 0) fail(paths[0]!, "(the file)", "no test ran");
+	return isPassed;
+}
+
+/** Runs Node test files as one step of a command. Does nothing if there are none. */
+export async function runNodeTests(tally: Tally, files: ReadonlyArray<string>, options: NodeOptions): Promise<void> {
+	if (files.length === 0) return;
+	const title = files.some(usesBuilds) ? "integration tests" : "Node tests";
+	await step(
+		title,
+		(progress) => runFiles(tally, files, options, progress),
+		(isPassed) => isPassed,
+	);
 }

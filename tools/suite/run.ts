@@ -1,68 +1,88 @@
-import { compileEditedTests } from "../lib/compile.ts";
+import { compileEditedTests, compilePackage, compileTests } from "../lib/compile.ts";
+import { StepFailure } from "../lib/failure.ts";
 import { unbuiltReleases } from "../lib/releases.ts";
-import { logProgress, print, printFailures } from "../lib/report.ts";
+import { logProgress, print, printFailures, step } from "../lib/report.ts";
 import { makePlaceWithReleases, makeTestPlace } from "../lib/testPlace.ts";
 import { readDeferred, writeDeferred } from "./deferred.ts";
 import { finish } from "./finish.ts";
-import { checkAreas, leftOutText } from "./leftOut.ts";
-import { LONG_FILES } from "./nodeTests.ts";
+import { checkAreas } from "./leftOut.ts";
+import { runNodeTests } from "./nodeTests.ts";
 import type { Scope } from "./scope.ts";
 import { checkSpecs, type Selection, selectionOf } from "./specs.ts";
 import { Tally } from "./tally.ts";
+import { filesMatching, nodeFilesOf, usesBuilds } from "./testFiles.ts";
 
-/** The steps load compilers and database drivers, which would add seconds to a run of selected specs. */
-const loadSteps = () => import("./steps.ts");
-
-async function runSelected(tally: Tally, selection: Selection): Promise<void> {
+async function runSelectedSpecs(tally: Tally, selection: Selection, compile: () => Promise<void>): Promise<void> {
 	// Few specs need an earlier release, and compiling those takes minutes. So the first pass runs without them.
 	const deferred: Array<string> = [];
 	const defer = (name: string) => deferred.push(name);
-	await checkSpecs(tally, await makeTestPlace(compileEditedTests), unbuiltReleases(), { ...selection, defer });
+	await checkSpecs(tally, await makeTestPlace(compile), unbuiltReleases(), { ...selection, defer });
 	if (deferred.length === 0) return;
-	const { place, missing } = await makePlaceWithReleases(compileEditedTests);
+	const { place, missing } = await makePlaceWithReleases(compile);
 	await checkSpecs(tally, place, missing, { ...selection, leavesOut: "deferred", deferred });
 }
 
-async function runShort(tally: Tally, selection: Selection): Promise<void> {
-	const placeReady = tally.guard("test place", makeTestPlace);
+async function runSelected(tally: Tally, selection: Selection): Promise<void> {
+	const { specs, node } = filesMatching(selection.words);
+	if (specs.length + node.length === 0) {
+		const words = selection.words.map((word) => `"${word}"`).join(" and ");
+		throw new StepFailure(`No test file has ${words} in its path. The tests are in test/specs and test/node.`);
+	}
+	const integration = node.filter(usesBuilds);
+	// An integration test would discard a partial build.
+	const compile = integration.length > 0 ? compileTests : compileEditedTests;
+	if (specs.length > 0) await runSelectedSpecs(tally, selection, compile);
+	for (const files of [node.filter((file) => !usesBuilds(file)), integration])
+		await runNodeTests(tally, files, { listsTests: true });
+}
+
+async function runSpecsOf(tally: Tally, scope: Scope, place: string, selection: Selection): Promise<void> {
+	if (scope !== "short") {
+		await checkSpecs(tally, place, unbuiltReleases(), selection);
+		return;
+	}
 	const deferred: Array<string> = [];
-	const specs = tally.guard("specs", async () => {
-		const place = await placeReady;
-		if (place === undefined) return undefined;
-		const defer = (name: string) => deferred.push(name);
-		const results = await checkSpecs(tally, place, unbuiltReleases(), { ...selection, leavesOut: "quick", defer });
-		writeDeferred(deferred);
-		checkAreas(tally, results);
-		return results;
-	});
-	const { LONG_STEPS, runSteps } = await loadSteps();
-	const [results] = await Promise.all([specs, runSteps(tally, "short", placeReady)]);
-	print("\nLeft to npm run test:all:");
-	if (results !== undefined) print(`- ${leftOutText(results)}`);
-	if (deferred.length > 0) print(`- ${deferred.length} specs that need the build of an earlier release`);
-	print(`- the slow files of tools/test: ${LONG_FILES.join(", ")}`);
-	print(`- ${LONG_STEPS}\n`);
+	const defer = (name: string) => deferred.push(name);
+	const results = await checkSpecs(tally, place, unbuiltReleases(), { ...selection, leavesOut: "quick", defer });
+	writeDeferred(deferred);
+	checkAreas(tally, results);
 }
 
-async function runLong(tally: Tally, scope: Scope, selection: Selection): Promise<void> {
+async function runScope(tally: Tally, scope: Scope, selection: Selection): Promise<void> {
 	const rest = scope === "rest" ? { leavesOut: "rest", deferred: readDeferred() } : {};
-	const placeReady = tally.guard("test place", async () => (await makePlaceWithReleases()).place);
-	const specs = tally.guard("specs", async () => {
-		const place = await placeReady;
-		if (place !== undefined) await checkSpecs(tally, place, unbuiltReleases(), { ...selection, ...rest });
-	});
-	const { runSteps } = await loadSteps();
-	await Promise.all([specs, runSteps(tally, scope, placeReady)]);
+	const files = nodeFilesOf(scope);
+	const options = { listsTests: selection.tellsTimes };
+	// Both builds finish first, so that no integration test compiles the place while the specs read it.
+	const runOnBuilds = async (): Promise<void> => {
+		const [place] = await Promise.all([
+			scope === "short" ? makeTestPlace() : makePlaceWithReleases().then((built) => built.place),
+			step("compile the package", compilePackage),
+		]);
+		await Promise.all([
+			tally.guard("specs", () => runSpecsOf(tally, scope, place, { ...selection, ...rest })),
+			runNodeTests(tally, files.filter(usesBuilds), options),
+		]);
+	};
+	const independent = files.filter((file) => !usesBuilds(file));
+	await Promise.all([tally.guard("builds", runOnBuilds), runNodeTests(tally, independent, options)]);
 }
 
-/** Runs the tests of a scope. If `args` has words, runs instead all specs of the files whose path contains every word. */
+/** Runs the tests of a scope. If `args` has words, runs instead all tests of the files whose path contains every word. */
 export async function runSuite(scope: Scope, args: ReadonlyArray<string>): Promise<void> {
 	const selection = selectionOf(args);
+	const hasWords = selection.words.length > 0;
 	const tally = new Tally({ onFailures: printFailures });
 	logProgress();
-	await tally.guard("tests", () => {
-		if (selection.words.length > 0) return runSelected(tally, selection);
-		return scope === "short" ? runShort(tally, selection) : runLong(tally, scope, selection);
-	});
+	await tally.guard("tests", () => (hasWords ? runSelected(tally, selection) : runScope(tally, scope, selection)));
 	finish(tally);
+	if (scope === "short" && !hasWords) print("npm run test:all also runs the slow tests, lint and format.");
+}
+
+/** Runs one Node test file as a command, or only its tests whose title contains `title`. Returns whether all passed. */
+export async function runTestFile(file: string, title?: string): Promise<boolean> {
+	const tally = new Tally({ onFailures: printFailures });
+	logProgress();
+	await runNodeTests(tally, [file], { listsTests: true, title });
+	finish(tally);
+	return tally.failures().length === 0;
 }

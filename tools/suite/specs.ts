@@ -5,6 +5,7 @@ import { lackedIn, type Release } from "../lib/releases.ts";
 import { note, step } from "../lib/report.ts";
 import { sourceOf } from "../lib/testPlace.ts";
 import type { Tally } from "./tally.ts";
+import { matchesWords } from "./testFiles.ts";
 
 /** The results of each spec file, by its source. */
 export type Results = ReadonlyMap<string, ReadonlyArray<SpecResult>>;
@@ -29,7 +30,7 @@ const MOST_WORKERS = 6;
 
 /** Reads the arguments of a test command. */
 export function selectionOf(args: ReadonlyArray<string>): Selection {
-	const words = args.filter((word) => word !== TIMES).map((word) => word.toLowerCase());
+	const words = args.filter((word) => word !== TIMES);
 	return { words, tellsTimes: args.includes(TIMES) };
 }
 
@@ -56,7 +57,7 @@ export async function checkSpecs(
 		(progress) =>
 			runSpecs({
 				place,
-				accepts: (path) => words.every((word) => sourceOf(path).toLowerCase().includes(word)),
+				accepts: (path) => matchesWords(sourceOf(path), words),
 				leavesOut,
 				deferred,
 				onFailure,

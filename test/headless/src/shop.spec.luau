@@ -1,4 +1,4 @@
--- Five specs pass; four fail, and tools/lib/headless.ts knows what they say.
+-- Five specs pass; four fail, and packedKit.long.test.ts knows what they say.
 
 local Cloud = require("@baton-kit").Cloud
 

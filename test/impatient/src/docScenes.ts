@@ -21,7 +21,7 @@ export const coinPack: Scene = {
 const giveCoins: Scene = { ann: { coins: 100 }, look: ({ ann, bob }) => [ann.coins, bob.coins], wanted: [40, 60] };
 const sendCoins: Scene = { look: ({ ann }) => [ann.coins], wanted: [500] };
 
-/** By the names in `tools/docs/spending.ts`. */
+/** By the names in `test/node/integration/docs/spending.ts`. */
 export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 	readmeTrade: { ...giveCoins, mayWait: true },
 	startedBonus: joinBonus,

@@ -2,7 +2,7 @@ import type { DataDriver, ProfileStore } from "@rbxts/baton";
 import { Cloud, GameServer } from "@rbxts/baton-kit";
 import { Crowd, NO_AMOUNTS, storedIn, sumOf } from "./crowd";
 
-// The recipes of docs/escrow.md and example/market.md, on several servers. Each interface is what `tools/docs/spending.ts` has a block export.
+// The recipes of docs/escrow.md and example/market.md, on several servers. Each interface is what `test/node/integration/docs/spending.ts` has a block export.
 
 interface Bank {
 	readonly playerData: DataDriver<{ coins: number }>;

@@ -35,7 +35,7 @@ export class Stage {
 	private readonly listings: DataDriver<{ seller: number; price: number; item?: string }>;
 	private users = 0;
 
-	/** `module` is one of those that `tools/docs/impatient.ts` makes. */
+	/** `module` is one of those that `test/node/integration/docs/impatient.long.test.ts` makes. */
 	public constructor(language: "ts" | "luau", module: string) {
 		const { server } = this;
 		// Ann leaves while Roblox still asks for her purchase.

@@ -10,7 +10,7 @@ import { unmount } from "./libraries";
 import { atomOf } from "./ownDataClient";
 import { preview } from "./preview";
 
-// The pages show these files: `tools/test/docs.test.ts` compares them.
+// The pages show these files: `test/node/docs/docs.test.ts` compares them.
 export = () => {
 	describe("recipe: a player's own data on the client", () => {
 		it("follows the replica", () => {

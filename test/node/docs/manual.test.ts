@@ -1,0 +1,222 @@
+import assert from "node:assert/strict";
+import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, posix } from "node:path";
+import { test } from "node:test";
+import ts from "typescript";
+import { withCodeGroups } from "../../../docs/.vitepress/codeGroups.mts";
+import { writeLlmsText } from "../../../docs/.vitepress/llms.ts";
+import { addressNow } from "../../../docs/.vitepress/moved.ts";
+import { gamesFirst, wiringNames } from "../../../tools/docs/apiIndex.ts";
+import { blocksIn, pages } from "../../../tools/docs/blocks.ts";
+import { generateReferencePage } from "../../../tools/docs/reference.ts";
+import { EXAMPLES } from "../../../tools/docs/referenceEntries.ts";
+import { fromRoot } from "../../../tools/lib/root.ts";
+
+const TO_SHIP = ["getting-started", "editing", "receipts", "trades", "data", "ship"];
+
+const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
+const withoutBlocks = (page: string): string => read(page).replace(/^\s*```[^]*?^\s*```/gm, "");
+
+/** Without code, which has options and the texts of warnings, and without the addresses of links. */
+const proseOf = (page: string): string => withoutBlocks(page).replace(/`[^`\n]*`|\]\([^)]*\)/g, "");
+
+const found = (where: ReadonlyArray<string>, words: RegExp): Array<string> =>
+	where.flatMap((page) => [...proseOf(page).matchAll(words)].map(([word]) => `${page}: ${word}`));
+
+const forUsers = pages().filter((page) => !page.startsWith("docs/internals/"));
+
+function exists(file: string, section?: string): boolean {
+	if (!existsSync(fromRoot(file))) return false;
+	const headings = [...withoutBlocks(file).matchAll(/^#+ (.*)$/gm)].map((match) => match[1]!.toLowerCase());
+	// Within a word, GitHub drops a sign and the site makes a hyphen of it. A link has to work on both.
+	const slugs = (heading: string): Array<string> => [
+		heading
+			.replaceAll(/[^\w -]+/g, "")
+			.trim()
+			.replaceAll(" ", "-"),
+		heading.match(/\w+/g)!.join("-"),
+	];
+	return section === undefined || headings.some((heading) => slugs(heading).every((slug) => slug === section));
+}
+
+void test("every link leads to a page, and to a heading of that page", () => {
+	const dead = pages().flatMap((page) =>
+		[...withoutBlocks(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)]
+			.filter(([, name, section]) => !exists(name === "" ? page : posix.join(page, "..", name!), section))
+			.map(([link]) => `${page}: ${link}`),
+	);
+	assert.deepEqual(dead, []);
+});
+
+void test("every page of a release, and every section that one links to, still leads somewhere", () => {
+	const dead = read("test/node/docs/releasedAddresses.txt")
+		.match(/\S+/g)!
+		.filter((address) => {
+			const [page, section] = addressNow(address).split("#");
+			return !exists(`docs/${page!}.md`, section);
+		});
+	assert.deepEqual(dead, [], "enter these in docs/.vitepress/moved.ts");
+	// The released place for the check on Roblox prints this file's name.
+	assert.match(read("docs/live-check.md"), /\]\(internals\/live-check\.md\)/);
+});
+
+void test("the sidebar begins with the six pages to ship, and has every page", () => {
+	const linked = [...read("docs/.vitepress/config.mts").matchAll(/link: "\/(.*?)"/g)].map((match) => match[1]!);
+	assert.deepEqual(linked.slice(0, TO_SHIP.length), TO_SHIP);
+	const unlisted = pages().filter((page) => !linked.includes(page.replace(/^docs\/|(index)?\.md$/g, "")));
+	assert.deepEqual(unlisted, ["README.md", "example/market.md", "docs/index.md", "docs/live-check.md"]);
+});
+
+void test("the specs that the specification's page lists exist", () => {
+	const listed = read("docs/internals/specification.md")
+		.split("## Specs")[1]!
+		.match(/(?<=`)\w+\/[\w-]+(?=`)/g)!;
+	assert.deepEqual(
+		listed.filter((path) => !exists(`test/specs/${path}.spec.ts`)),
+		[],
+	);
+});
+
+void test("the manual stays short", () => {
+	const generated = ["docs/reference.md", "docs/warnings.md"];
+	const parts: Array<[name: string, pages: ReadonlyArray<string>, maxWords: number]> = [
+		["the six pages", TO_SHIP.map((name) => `docs/${name}.md`), 5500],
+		["the users' pages", forUsers.filter((page) => page.startsWith("docs/") && !generated.includes(page)), 36_000],
+		["the internals", pages().filter((page) => !forUsers.includes(page)), 31_000],
+	];
+	for (const [name, files, maxWords] of parts) {
+		const words = files.flatMap((page) => read(page).match(/\S+/g)!).length;
+		assert.ok(words <= maxWords, `${name} have ${words} words`);
+	}
+});
+
+void test("only the internals have the numbers of rules and seeds", () => {
+	assert.deepEqual(found(forUsers, /\b(rules? [A-Z]?\d|seeds? \d)|\b(T\d+a?\.\d+|[EIX]\d+)\b/g), []);
+});
+
+void test("only Upgrading, the changelog and the stored formats name a release", () => {
+	const others = pages().filter((page) => !/\/(upgrading|changelog|names)\.md$/.test(page));
+	const releases = /\b0\.[1-4]\.0\b|\b(Baton|release|version|of|by|an?) 0\.[1-3]\b(?![.\d]| (s|µs|ms|to|%)(?!\w))/g;
+	assert.deepEqual(found(others, releases), []);
+});
+
+void test("the reference is up to date, and has every call of the kit", () => {
+	const reference = generateReferencePage();
+	assert.ok(read("docs/reference.md").replaceAll("\r\n", "\n") === reference, "Run npm run docs -- --write");
+	for (const [file, prefix] of [
+		["cloud", "cloud"],
+		["gameServer", "server"],
+		["client", "client"],
+	] as const) {
+		const source = ts.createSourceFile(file, read(`kit/api/${file}.ts`), ts.ScriptTarget.ESNext, true);
+		const names = source.statements
+			.filter(ts.isClassDeclaration)
+			.flatMap(({ members }) => [...members])
+			.filter((member) => /^public (?!constructor)/.test(member.getText()))
+			.filter((member) => !member.getFullText().includes("@internal"))
+			.map((member) => member.name!.getText());
+		assert.ok(names.length > 0);
+		assert.deepEqual(
+			names.filter((name) => !new RegExp(`### \`${prefix}\\.${name}[(\`]`).test(reference)),
+			[],
+		);
+	}
+});
+
+void test("every entry of the reference starts with its TypeScript and Luau signatures", () => {
+	const entries = generateReferencePage().split(/^### /m).slice(1);
+	const field = /^.*\n\nTypeScript: `[^`]+`(, optional)? · Luau: `[^`]+`\n/;
+	const blocks = /^.*\n\n\*\*TypeScript\*\*\n\n```ts\n[^`]+```\n\n\*\*Luau\*\*\n\n```luau\n[^`]+```\n/;
+	assert.deepEqual(
+		entries.filter((entry) => !field.test(entry) && !blocks.test(entry)),
+		[],
+	);
+	for (const [name, text] of [
+		["driver.profileOf(player)", "driver.profileOf(player: Player): Profile<T> | undefined"],
+		["driver.profileOf(player)", "driver:profileOf(player: Player): Profile<T>?"],
+		["profile.onChanged", "profile.onChanged:Connect(function(data: T, previous: T) end)"],
+		["client.fire(remote, ...args)", "client:fire(remote: string, ...any)"],
+		["DataDriver.new(options)", "DataDriver.new<T>(options: DriverOptions<T>): DataDriver<T>"],
+		["Cloud.new(options?)", "new Cloud(options?: CloudOptions)"],
+		["error.message", "TypeScript: `string` · Luau: `string`"],
+		["switches", "TypeScript: `Partial<Switches>`, optional · Luau: `{ [string]: any }?`"],
+		["StoredKeys", "StoredKeys:keys(): { string }"],
+		["secretHeader", "TypeScript: `SecretHeader`, optional · Luau: `SecretHeader?`"],
+	] as const) {
+		assert.ok(entries.find((entry) => entry.startsWith(`\`${name}\``))?.includes(text), text);
+	}
+});
+
+void test("every example that the reference links to uses its call", () => {
+	const reference = generateReferencePage();
+	const wrong = Object.entries(EXAMPLES).filter(([name, address]) => {
+		const samples = (["ts", "luau"] as const).flatMap((each) => blocksIn(`docs/${address.split("#")[0]!}`, each));
+		const use = new RegExp(`\\b${name.split(".").at(-1)!}[(<.:]`);
+		return !new RegExp(`### \`${name}[(\`]`).test(reference) || !samples.some(({ code }) => use.test(code));
+	});
+	assert.deepEqual(wrong, []);
+});
+
+void test("no page has syntax that GitHub shows literally, and the site makes tabs of every labelled block", () => {
+	const textOf = (page: string): string => read(page).replaceAll("\r\n", "\n");
+	assert.deepEqual(
+		pages().filter((page) => /^(:::|```\w+ \[)/m.test(textOf(page))),
+		[],
+	);
+	assert.deepEqual(
+		pages().filter((page) => /^\*\*(TypeScript|Luau)\*\*$/m.test(withCodeGroups(textOf(page)))),
+		[],
+	);
+});
+
+void test("the index of the API lists what games use first", () => {
+	const index =
+		"# Baton\n\n## Classes\n\n- [Scheduler](s.md)\n- [DataDriver](d.md)\n\n## Functions\n\n- [trade](t.md)\n";
+	assert.deepEqual(
+		gamesFirst(index, wiringNames(read("src/index.ts")))
+			.trim()
+			.split("\n\n"),
+		[
+			...["# API", "## For games", "### Classes", "- [DataDriver](d.md)", "### Functions", "- [trade](t.md)"],
+			"## For tests and custom wiring",
+			"These pages use [the terms of the internals](../internals/index.md#terms).",
+			...["### Classes", "- [Scheduler](s.md)"],
+		],
+	);
+});
+
+void test("the layout of Getting started is that of the example", () => {
+	type Project = { globIgnorePaths: unknown; tree: { ServerStorage: unknown } };
+	const shown = JSON.parse(/```json([^]*?)```/.exec(read("docs/getting-started.md"))![1]!) as Project;
+	const { globIgnorePaths, tree } = JSON.parse(read("example/default.project.json")) as Project;
+	assert.deepEqual(shown, { globIgnorePaths, tree: { ServerStorage: tree.ServerStorage } });
+});
+
+void test("a command that PowerShell cannot run is followed by a form for it", () => {
+	const missing = pages().flatMap((page) => {
+		const blocks = [...read(page).matchAll(/^```(\w*).*$([^]*?)^```/gm)];
+		const isPosixOnly = (code: string): boolean => /^\w+=\S* \S|^export |\$[A-Z{(]|&&|\\$/m.test(code);
+		return blocks
+			.filter(([, language, code]) => ["sh", ""].includes(language!) && isPosixOnly(code!))
+			.filter((block) => blocks[blocks.indexOf(block) + 1]?.[1] !== "powershell")
+			.map(([block]) => `${page}: ${block}`);
+	});
+	assert.deepEqual(missing, []);
+});
+
+void test("llms.txt links to plain Markdown below the site's URL", (context) => {
+	const outDir = mkdtempSync(join(tmpdir(), "baton-llms-"));
+	context.after(() => rmSync(outDir, { recursive: true }));
+	const site = { title: "Baton", description: "Player data" };
+	const items = [
+		{ text: "Start", link: "/getting-started" },
+		{ text: "Internals", link: "/internals/" },
+	];
+	const files = ["getting-started.md", "internals/index.md"];
+	writeLlmsText({ srcDir: fromRoot("docs"), outDir, pages: files, site }, [{ text: "Guide", items }], "/baton/");
+	const index = readFileSync(join(outDir, "llms.txt"), "utf8");
+	assert.match(index, /^# Baton\n\n> Player data\n\n## Guide\n\n- \[Start\]\S+: 1\. Install; /);
+	assert.deepEqual(index.match(/(?<=\(\/baton\/)[^)]+/g), files);
+	for (const file of files) assert.equal(readFileSync(join(outDir, file), "utf8"), read(`docs/${file}`));
+});

@@ -1,0 +1,99 @@
+import { copyFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { copyFolder } from "../../../../kit/host/copyFolder.js";
+import { blocksOf, growingPrograms, showingStep, textOfProgram } from "../../../../tools/docs/blocks.ts";
+import { StepFailure } from "../../../../tools/lib/failure.ts";
+import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
+import { fromRoot } from "../../../../tools/lib/root.ts";
+import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { tempFolder } from "../../support/tempFolder.ts";
+import { builtModel } from "../builds.ts";
+
+/** What docs/chaos.md describes in words: the driver's module, and the remote that calls `give`. */
+const DATA = `local playerData = require(script.Parent.Baton).DataDriver.new({ name = "PlayerData", defaults = { coins = 100 } })
+playerData:attach()
+return playerData`;
+const withRemote = (
+	give: string,
+): string => `local Baton, playerData = require(script.Parent.Baton), require(script.Parent.Data)
+${give}
+local remote = Instance.new("RemoteEvent", game.ReplicatedStorage)
+remote.Name = "Give"
+remote.OnServerEvent:Connect(function(player, userId, coins)
+	local friend = game.Players:GetPlayerByUserId(userId)
+	if friend then give(player, friend, coins) end
+end)`;
+
+const luauOf = (page: string): ReadonlyArray<string> =>
+	blocksOf(page, readFileSync(fromRoot(page), "utf8"), "luau").map(({ code }) => `${code}\n`);
+
+const projectOf = (game: string): string => join(game, "default.project.json");
+
+await makeTestPlace();
+const model = await builtModel(tempFolder());
+
+function newGame(): string {
+	const folder = tempFolder();
+	const service = { $path: "src", Baton: { $path: "Baton.rbxm" } };
+	writeGame(folder, { "default.project.json": { $className: "DataModel", ServerScriptService: service } });
+	copyFileSync(model, join(folder, "Baton.rbxm"));
+	return folder;
+}
+
+async function expectKit(
+	page: string,
+	args: ReadonlyArray<string>,
+	code: number,
+	text: string | RegExp,
+): Promise<void> {
+	const run = await runKitSources(...args);
+	if (run.code === code && (typeof text === "string" ? run.output.includes(text) : text.test(run.output))) return;
+	const wanted = `the Luau of ${page} should exit with ${code}, and say "${String(text)}"`;
+	throw new StepFailure(wanted, `${wanted}. It said:\n${run.output}`);
+}
+
+test("the Luau game of docs/testing.md fails, and passes after the page's fix", async () => {
+	const game = newGame();
+	const page = "docs/testing.md";
+	const [coinsSpec, fixed, screenSpec] = luauOf(page);
+	const first = textOfProgram(growingPrograms("luau").at(-1)!);
+	writeGame(game, { "src/main.server.luau": first, "src/coins.spec.luau": coinsSpec! });
+	await expectKit(page, ["test", projectOf(game)], 1, 'got "Ann has 20 coins"');
+	writeGame(game, {
+		"src/main.server.luau": fixed! + showingStep("luau"),
+		"src/screen.spec.luau": screenSpec!,
+	});
+	await expectKit(page, ["test", projectOf(game), "--strict"], 0, "2 passed, 0 failed");
+});
+
+test("the Luau game of docs/chaos.md breaks a rule, and keeps it after the page's fix", async () => {
+	const game = newGame();
+	const page = "docs/chaos.md";
+	const [faulty, chaos, mended] = luauOf(page);
+	const search = ["chaos", projectOf(game), "--games", "12", "--whole"];
+	writeGame(game, { "src/Data.luau": DATA, "src/chaos.luau": chaos!, "src/main.server.luau": withRemote(faulty!) });
+	await expectKit(page, search, 1, "Broken: no coin is made or lost");
+	writeGame(game, { "src/main.server.luau": withRemote(mended!) });
+	await expectKit(page, search, 0, "every rule was kept");
+});
+
+/** The page's action plays the window of `test/tutorials`, which copies each pet without this line. */
+const TAKES_PET = "table.remove(from.pets, index)";
+
+test("the action of docs/chaos.md finds a dupe in a faulty trade window", async () => {
+	const game = newGame();
+	const page = "docs/chaos.md";
+	const script = "src/Window.server.luau";
+	copyFolder(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"));
+	writeGame(game, { "src/chaos.luau": luauOf(page)[3]! });
+	const search = ["chaos", projectOf(game), "--games", "5"];
+	await expectKit(page, search, 0, /Trades that Baton committed +[1-9][^]*Transfers and trades in the data +[1-9]/);
+	writeGame(game, { [script]: readFileSync(join(game, script), "utf8").replace(TAKES_PET, "") });
+	await expectKit(
+		page,
+		search,
+		1,
+		/Broken: no pet is made or lost[^]*sends Offer[^]*hears: Offer[^]*sends Accept[^]*sends Confirm/,
+	);
+});

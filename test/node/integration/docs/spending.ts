@@ -1,0 +1,159 @@
+import { StepFailure } from "../../../../tools/lib/failure.ts";
+import {
+	type CodeBlock,
+	GROWING_PAGE,
+	growingPrograms,
+	GROWN_PAGE,
+	singleBlocks,
+	textOfProgram,
+} from "../../../../tools/docs/blocks.ts";
+
+/** Names a block in both languages. */
+interface Place {
+	readonly page: string;
+	/** Matches that block of the page, and no other that changes data. */
+	readonly has: RegExp;
+}
+
+/** How an example is played. Without `clickFrom`, the whole block runs once, at the server's start. */
+export interface SpendingExample extends Place {
+	/** The first line of the part that runs at each click. */
+	readonly clickFrom?: RegExp;
+	/** What a click calls. */
+	readonly call?: string;
+	/** The block is also a module of its own, which hands these names to a spec of `test/impatient/src`. */
+	readonly exports?: ReadonlyArray<string>;
+	/** It has no driver of players, so only that spec plays it. */
+	readonly hasNoScene?: true;
+	/** The page shows it in this language only. */
+	readonly only?: "ts" | "luau";
+}
+
+const WHOLE = /^/;
+const ESCROW = "docs/escrow.md";
+const RECIPES = "docs/recipes.md";
+const IMPORTING = "docs/importing.md";
+const STORES = "docs/state-stores.md";
+const GIVE = "give(player, friend, 60)";
+
+/** Each with a driver of players has a scene of the same name in `test/impatient/src/docScenes.ts`. */
+const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
+	readmeTrade: { page: "README.md", has: /function giveCoins/, call: "giveCoins(player, friend, 60)" },
+	startedBonus: { page: GROWING_PAGE, has: /onReady/ },
+	buyPet: { page: GROWING_PAGE, has: /function buyPet/ },
+	sellPet: { page: GROWN_PAGE, has: /function sellPet/, call: 'sellPet(player, friend, "Rex", 5)' },
+	buySword: { page: "docs/editing.md", has: /"sword"/, clickFrom: WHOLE },
+	earn: { page: "docs/editing.md", has: /old\.coins/, clickFrom: WHOLE },
+	sellById: { page: "docs/editing.md", has: /function cashIn/, call: 'cashIn(owner, "Rex")' },
+	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.(update|edit)/s, call: GIVE },
+	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
+	sellAsync: {
+		page: "docs/moving-over.md",
+		has: /function sellPet/,
+		exports: ["store", "sellPet"],
+		hasNoScene: true,
+	},
+	mailAsync: {
+		page: "docs/moving-over.md",
+		has: /function mailPet/,
+		exports: ["store", "mailPet"],
+		hasNoScene: true,
+	},
+	guildBank: {
+		page: ESCROW,
+		has: /function useBank/,
+		call: 'useBank(player, "Guild_1", "deposit", 30)',
+		exports: ["playerData", "useBank"],
+	},
+	limitedDrop: {
+		page: ESCROW,
+		has: /function buyCrown/,
+		call: "buyCrown(player)",
+		exports: ["playerData", "buyCrown"],
+	},
+	market: {
+		page: "example/market.md",
+		has: /function listItem/,
+		call: 'listItem(player, "only", 30)',
+		exports: ["playerData", "listItem", "buyItem", "unlistItem", "collectCoins"],
+	},
+	counter: { page: ESCROW, has: /function countDragon/, exports: ["countDragon", "allDragons"], hasNoScene: true },
+	dropInBank: { page: ESCROW, has: /ProfileStore\.New/, exports: ["store", "donate"], hasNoScene: true },
+	fillBank: { page: "docs/lockless.md", has: /Guild_7/, clickFrom: /Guild_7/ },
+	payOnce: { page: "docs/reach.md", has: /payment.send/, clickFrom: /payment.send/ },
+	buyListing: { page: "docs/reach.md", has: /listing/, clickFrom: WHOLE },
+	receipts: { page: "docs/receipts.md", has: /^(?![^]*onGranted)[^]*ProcessReceipt/ },
+	boundReceipts: { page: RECIPES, has: /boundReceipts/ },
+	giftedProduct: { page: RECIPES, has: /function sendGift/, exports: ["playerData", "sendGift"], hasNoScene: true },
+	offlineEarnings: { page: RECIPES, has: /lastSeen/, exports: ["playerData"], hasNoScene: true },
+	saveSlots: {
+		page: RECIPES,
+		has: /function openSlot/,
+		exports: ["playerData", "openSlot", "slots"],
+		hasNoScene: true,
+	},
+	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
+	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
+	onGranted: { page: "docs/receipts.md", has: /onGranted/, exports: ["playerData"], hasNoScene: true },
+	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
+	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
+	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
+	sharedRecords: {
+		page: "docs/moving-over.md",
+		has: /StartSessionAsync[^]*shareWith/,
+		exports: ["playerData"],
+		hasNoScene: true,
+	},
+	ownMigrations: { page: "docs/moving-over.md", has: /shareWith[^]*fill/, exports: ["playerData"], hasNoScene: true },
+	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
+	lyra: { page: IMPORTING, has: /txPatch/, exports: ["playerData", "steps"], hasNoScene: true, only: "luau" },
+	reflex: { page: STORES, has: /rbxts\/reflex/, exports: ["playerData", "store"], hasNoScene: true, only: "ts" },
+	charm: { page: STORES, has: /rbxts\/charm/, exports: ["playerData", "saves"], hasNoScene: true, only: "ts" },
+};
+
+const NOT_PLAYED: ReadonlyArray<Place> = [
+	// These neither spend nor give.
+	{ page: "docs/values.md", has: /hotbar/ },
+	{ page: "docs/editing.md", has: /"steps"/ },
+	{ page: "docs/recipes.md", has: /SHARES/ },
+	{ page: "docs/support.md", has: /bannedUntil/ },
+	// Only defines a message, which the admin CLI sends.
+	{ page: "docs/outside.md", has: /"grant"/ },
+	// A bonus in a form that needs Flamework. A spec of the recipes plays it.
+	{ page: "docs/recipes.md", has: /StartingCoins/ },
+];
+
+const CHANGES_DATA =
+	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|account.set\(|\.Data\.\w+ [-+]?= /;
+
+/** Imports and state stores can lose data without any such call. */
+const COPIES_DATA = /fromLapis\(|shareWith|txPatch|saves = atom/;
+
+/** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
+const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
+
+/** The examples with their code in one language. Throws if a block changes data and is not listed here. */
+export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {
+	const growing = growingPrograms(language).at(-1)!;
+	const blocks = [...growing, ...singleBlocks(language).flat()].filter(
+		({ code }) => CHANGES_DATA.test(code) || COPIES_DATA.test(code),
+	);
+	const at = ({ page, has }: Place): Array<CodeBlock> =>
+		blocks.filter((block) => block.page === page && has.test(block.code));
+	const harmless = NOT_PLAYED.flatMap(at).filter(({ code }) => !RETURNS_FRESH_TABLE.test(code));
+	const known = [...Object.values(EXAMPLES).flatMap(at), ...harmless];
+	const unknown = blocks.filter((block) => !known.includes(block)).map(({ page, line }) => `${page}:${line}`);
+	if (unknown.length > 0)
+		throw new StepFailure(
+			`${unknown.join(", ")} changes data: list it in EXAMPLES of test/node/integration/docs/spending.ts`,
+		);
+	const shown = Object.entries(EXAMPLES).filter(([, { only = language }]) => only === language);
+	return shown.map(([name, example]) => {
+		const found = at(example);
+		if (found.length !== 1)
+			throw new StepFailure(
+				`${name} of test/node/integration/docs/spending.ts matches ${found.length} ${language} blocks of ${example.page}`,
+			);
+		return { ...example, name, code: textOfProgram(growing.includes(found[0]!) ? growing : found) };
+	});
+}

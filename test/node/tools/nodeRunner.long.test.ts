@@ -1,0 +1,67 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { type Finished, runNode } from "../../../tools/lib/process.ts";
+import { lackOf } from "../../../tools/lib/releases.ts";
+import { fromRoot } from "../../../tools/lib/root.ts";
+import { filesMatching, nodeFilesOf } from "../../../tools/suite/testFiles.ts";
+import { tempFolder } from "../support/tempFolder.ts";
+
+const urlOf = (file: string): string => JSON.stringify(pathToFileURL(fromRoot(file)).href);
+
+/** With this variable, `node:test` would refuse to start files from within a test. */
+const env = { ...process.env, NODE_TEST_CONTEXT: undefined, CI: "true" };
+
+/** Runs a test file with this source through the repository's runner. */
+function runSource(source: string, title?: string): Promise<Finished> {
+	const folder = tempFolder();
+	const [file, main] = [join(folder, "a.test.mjs"), join(folder, "main.mjs")];
+	writeFileSync(file, `import { after, afterEach, test } from "node:test";\n${source}`);
+	writeFileSync(
+		main,
+		`import { runTestFile } from ${urlOf("tools/suite/run.ts")};\nawait runTestFile(...process.argv.slice(2));`,
+	);
+	return runNode(["--import", "tsx", main, file, ...(title === undefined ? [] : [title])], { env });
+}
+
+const PASSES = 'test("a (b)", () => {});';
+
+for (const [what, source, expected] of [
+	["throws while it loads", 'throw new Error("no " + "build");', /no build/],
+	["has no test", "", /no test ran/],
+	["fails after each test", `afterEach(() => { throw new Error("in a " + "hook"); }); ${PASSES}`, /in a hook/],
+	["fails after all tests", `after(() => { throw new Error("in a " + "hook"); }); ${PASSES}`, /in a hook/],
+	["lacks a release in CI", `test("a", (t) => t.skip("${lackOf("70559e7")}"));`, /may not be skipped/],
+	[
+		"has a failing step",
+		`import { StepFailure } from ${urlOf("tools/lib/failure.ts")};
+		test("a", () => { throw new StepFailure("the step", "its output"); });`,
+		/the step\s+its output/,
+	],
+] as const) {
+	test(`a file that ${what} fails the run, with the reason`, async () => {
+		const { code, output } = await runSource(source);
+		assert.equal(code, 1, output);
+		assert.match(output, expected);
+	});
+}
+
+test("a title selects tests as plain text, and fails the run if it selects none", async () => {
+	const source = `${PASSES} test("c", () => { throw new Error("it ran"); });`;
+	assert.match((await runSource(source, "A (B")).output, /^1 passed, 0 failed$/m);
+	assert.equal((await runSource(source, "nothing")).code, 1);
+});
+
+test("words select specs, Node tests and integration tests by their path", () => {
+	const durability = { specs: [], node: ["test/node/server/durability.long.test.ts"] };
+	assert.deepEqual(filesMatching(["Durability"]), durability);
+	assert.deepEqual(filesMatching([".\\test\\node\\server", "dura"]), durability);
+	const { specs, node } = filesMatching(["desk"]);
+	assert.ok(specs.length > 0 && node.includes("test/node/integration/admin/desk.long.test.ts"));
+});
+
+test("npm test and test:rest together run each file of test:all once", () => {
+	assert.deepEqual([...nodeFilesOf("short"), ...nodeFilesOf("rest")].sort(), nodeFilesOf("all"));
+});

@@ -1,0 +1,31 @@
+import type { Browser, Page } from "playwright-core";
+
+export interface OpenOptions {
+	readonly width?: number;
+	readonly height?: number;
+	readonly dark?: boolean;
+	readonly calm?: boolean;
+	readonly touch?: boolean;
+}
+
+/** Opens the playground and waits for its first recording. Its errors and warnings are added to `problems`. */
+export async function openPage(
+	browser: Browser,
+	url: string,
+	options: OpenOptions,
+	problems: Array<string>,
+): Promise<Page> {
+	const page = await browser.newPage({
+		viewport: { width: options.width ?? 1200, height: options.height ?? 900 },
+		colorScheme: options.dark === true ? "dark" : "light",
+		hasTouch: options.touch === true,
+		reducedMotion: options.calm === true ? "reduce" : "no-preference",
+	});
+	page.on("pageerror", (error) => problems.push(error.message));
+	page.on("console", (message) => {
+		if (message.type() === "error" || message.type() === "warning") problems.push(message.text());
+	});
+	await page.goto(url);
+	await page.locator('.show[data-ready="true"], .problem').first().waitFor({ timeout: 60_000 });
+	return page;
+}

@@ -1,0 +1,32 @@
+import { filesBelow } from "../lib/root.ts";
+import type { Scope } from "./scope.ts";
+
+/** These tests need Chromium or other package managers. They run only by name, or through their own commands. */
+const BY_NAME_ONLY = /^test\/node\/(browser|install)\//;
+
+/** Whether a test file writes to the shared build folders, and so cannot run beside another such file. */
+export function usesBuilds(file: string): boolean {
+	return file.startsWith("test/node/integration/") || BY_NAME_ONLY.test(file);
+}
+
+/** Whether a path contains every word, in any case. A word can also be a path as a shell completes it. */
+export function matchesWords(file: string, words: ReadonlyArray<string>): boolean {
+	return words.every((word) => `./${file}`.toLowerCase().includes(word.toLowerCase().replaceAll("\\", "/")));
+}
+
+/** Returns the Node test files that a scope runs. */
+export function nodeFilesOf(scope: Scope): Array<string> {
+	const scopeOf = (file: string): Scope => (file.endsWith(".long.test.ts") ? "rest" : "short");
+	return filesBelow("test/node", ".test.ts").filter(
+		(file) => !BY_NAME_ONLY.test(file) && (scope === "all" || scope === scopeOf(file)),
+	);
+}
+
+/** Returns the spec files and the Node test files whose path contains every word. */
+export function filesMatching(words: ReadonlyArray<string>): Record<"specs" | "node", Array<string>> {
+	const matches = (file: string): boolean => matchesWords(file, words);
+	return {
+		specs: filesBelow("test/specs", ".spec.ts").filter(matches),
+		node: filesBelow("test/node", ".test.ts").filter(matches),
+	};
+}
