@@ -37,16 +37,10 @@ const services = [{ name: "@rbxts/services", message: platformOnly }];
 export default tseslint.config(
 	{
 		ignores: [
-			"server/out/**",
-			"kit/out/**",
-			"out/**",
+			"**/out/**",
 			"client/**",
 			"build/**",
 			"include/**",
-			"test/consumer/**",
-			"test/impatient/**",
-			"test/pitfalls/**",
-			"example/**",
 			"**/node_modules/**",
 			"docs/.vitepress/cache",
 			"docs/.vitepress/dist",
@@ -55,20 +49,25 @@ export default tseslint.config(
 	},
 	{ linterOptions: { reportUnusedDisableDirectives: "error" } },
 	eslint.configs.recommended,
-	// Its packages are installed only in a copy, where rbxtsc checks the types.
-	{ files: ["test/frameworks/**/*.ts"], extends: [tseslint.configs.recommended] },
+	// These rules need no types, so they also cover the sample games, whose packages are installed only in a copy.
 	{
-		files: [...luauFiles, ...toolFiles, ...serverFiles, ...pageFiles],
-		extends: [tseslint.configs.recommendedTypeChecked],
+		files: ["**/*.{ts,tsx,mts}"],
+		extends: [tseslint.configs.recommended],
 		rules: {
 			"@typescript-eslint/array-type": ["error", { default: "generic" }],
 			"@typescript-eslint/no-non-null-assertion": "off",
 			"@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_", varsIgnorePattern: "^_" }],
-			"@typescript-eslint/restrict-template-expressions": ["error", { allowNumber: true, allowBoolean: true }],
-			"@typescript-eslint/switch-exhaustiveness-check": "error",
 			eqeqeq: "error",
 			"no-undef": "off",
 			"prefer-const": "error",
+		},
+	},
+	{
+		files: [...luauFiles, ...toolFiles, ...serverFiles, ...pageFiles],
+		extends: [tseslint.configs.recommendedTypeCheckedOnly],
+		rules: {
+			"@typescript-eslint/restrict-template-expressions": ["error", { allowNumber: true, allowBoolean: true }],
+			"@typescript-eslint/switch-exhaustiveness-check": "error",
 		},
 	},
 	{

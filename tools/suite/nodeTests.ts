@@ -18,11 +18,12 @@ interface NodeOptions {
 
 /** The reason with which Node 20 skips the tests that `title` excludes. Later versions omit them. */
 const NOT_SELECTED = "test name does not match pattern";
+const NODE_FRAMES = /\n +at .*\bnode:.*/g;
 
 /** Formats what a test threw. A `StepFailure` from another process keeps its fields, but not its class. */
 function messageOf({ cause, message }: Error): string {
 	if (!(cause instanceof Error)) return message;
-	if (!("details" in cause)) return textOf(cause);
+	if (!("details" in cause)) return textOf(cause).replace(NODE_FRAMES, "");
 	return stripVTControlCharacters(`${cause.message}\n${String(cause.details)}`);
 }
 
