@@ -9,6 +9,18 @@ permissions:
     contents: read
 
 jobs:
+    selene:
+        runs-on: ubuntu-latest
+        timeout-minutes: 10
+        steps:
+            - uses: actions/checkout@v7
+              with:
+                  # The history shows which Luau files are new.
+                  fetch-depth: 0
+            # The runner's own Miniconda. Keep Selene's version equal to that in .ci/run.
+            - run: |
+                  "$CONDA/bin/conda" create -q -y -p "$RUNNER_TEMP/selene" --override-channels -c conda-forge selene=0.29.0
+                  PATH="$RUNNER_TEMP/selene/bin:$PATH" .ci/selene
     test:
         name: ${{ matrix.os }}, Node ${{ matrix.node }}
         runs-on: ${{ matrix.os }}
