@@ -2,6 +2,7 @@ import { isMemoryFull } from "../backend/robloxErrors";
 import { Platform } from "../platform/platform";
 import { StoredTail } from "../record/tail";
 import { Result } from "../result";
+import { invariant } from "../util/invariant";
 import { TAILS } from "../util/timing";
 import { Generation, isGeneration, PLAIN_FORM, SPILL_FORM } from "./generation";
 
@@ -112,6 +113,7 @@ export class PrimaryLog {
 	 * the write may still be applied. `lost` means that the key was gone, and the next call creates it again.
 	 */
 	public put(value: Generation, bytes: number, hasBeaten: boolean): "stored" | "lost" | "failed" {
+		invariant(value.G > this.answeredG, "each log write has a higher number than the last (rule T5.1)");
 		const { platform, context } = this;
 		const now = platform.clock();
 		if (now < this.throttledUntil) return "failed";

@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { StoredTail } from "../record/tail";
+import { invariant } from "../util/invariant";
 import { ServerTails, TailKey } from "./generation";
 
 /** The JSON bytes of an empty log. `DRIVER_BYTES` is the punctuation around each store's name. */
@@ -163,6 +164,10 @@ export class TailSlots {
 		const tails = new Map<TailSlot, StoredTail>();
 		const parts = new Array<defined>();
 		for (const slot of stale) {
+			invariant(
+				slot.confirmedVersion <= slot.collectedVersion && slot.collectedVersion <= slot.version,
+				"the log is never ahead of a session's data",
+			);
 			const tail = slot.source.collect();
 			if (tail === undefined) continue;
 			tails.set(slot, tail);

@@ -9,6 +9,7 @@
 import { Platform } from "../platform/platform";
 import { Changes } from "../util/changes";
 import { frameShare } from "../util/frameShare";
+import { isBroken, reportBug } from "../util/invariant";
 import { Metric } from "../util/metrics";
 import { Signal } from "../util/signal";
 import { TAILS } from "../util/timing";
@@ -162,6 +163,7 @@ export class Tails {
 		if (writer.isEnabled) coverage.watchRound(round.at);
 		this.phase = "generation";
 		const [isOk, result] = pcall(() => this.writeGeneration());
+		if (!isOk && isBroken(result)) reportBug(this.platform, result);
 		const outcome: RoundOutcome = isOk ? result : { kind: "failed", cause: "error", detail: tostring(result) };
 		this.phase = "refresh";
 		this.conclude(outcome);

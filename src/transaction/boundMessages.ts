@@ -7,6 +7,7 @@ import { StoredMessage } from "../record/types";
 import { err, ok } from "../result";
 import { Commit } from "../session/commit";
 import { reasonOf } from "../util/causes";
+import { invariant } from "../util/invariant";
 import { runAll } from "../util/parallel";
 import { logWarning } from "../util/warnings";
 import { Cleanup } from "./cleanup";
@@ -107,6 +108,10 @@ export class BoundMessages implements TwoPhaseParticipant {
 		const { key } = sender;
 		const keeper = keepersOf(platform).get(sender.context.store.place)!;
 		const sends = this.sends.filter((send) => send.sender === sender && this.refused.has(send));
+		invariant(
+			!sends.some((send) => this.stored.has(send)),
+			"a message is never stored with both its recipient and its sender (rule E11)",
+		);
 		const messages = sends.map(({ messenger, envelope }) => keeper.wrap(messenger.place, envelope, id));
 		sends.forEach((send, index) => this.stored.set(send, { key, message: messages[index], keeper }));
 		const kept = commit.insist(() => keeper.keep(key, messages));

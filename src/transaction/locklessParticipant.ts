@@ -17,6 +17,7 @@ import { holderOf } from "../record/write";
 import { txTokens } from "../recovery/txLock";
 import { Result } from "../result";
 import { CommitView } from "../session/commit";
+import { invariant } from "../util/invariant";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
@@ -100,6 +101,7 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	}
 
 	public prepare(tx: Tx, outcome: object): BatonError | undefined {
+		invariant(!this.isUnlocked, "a lockless record is prepared only under its lock (rule 6.5)");
 		const pending = this.pendingOf(tx, outcome);
 		const { token } = this;
 		const turn = this.profile.lockedMeta.Turn;
@@ -108,6 +110,7 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 	}
 
 	public confirm(tx: Tx): BatonError | undefined {
+		invariant(!this.isUnlocked, "a lockless record is confirmed only under its lock (rule 6.5)");
 		const lock = { token: this.token, turn: this.profile.lockedMeta.Turn };
 		return this.write(tx, (value) => confirmLockless(value, lock));
 	}

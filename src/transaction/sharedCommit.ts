@@ -4,6 +4,7 @@ import { ok } from "../result";
 import { backlogOf } from "../session/backlog";
 import { Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
+import { invariant } from "../util/invariant";
 import { StagedSend, Staging } from "./context";
 import { Coordinator, isChanged, Share } from "./coordinator";
 import { LocklessParticipant } from "./locklessParticipant";
@@ -99,6 +100,7 @@ export class SharedCommit {
 			if (once !== undefined && share?.names?.includes(once) === true) return COMMITTED;
 			view.staged = share?.data;
 		}
+		invariant(!member.hasRun || settings.rerun, "a function runs again only with the option rerun (rule 6.8)");
 		member.hasRun = true;
 		const staging = new Staging(participants, process);
 		const isStrict = participants.some(({ context }) => context.gate.isStrict);

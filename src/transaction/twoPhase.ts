@@ -3,6 +3,7 @@ import { Platform } from "../platform/platform";
 import { Outcome } from "../record/shape";
 import { Result } from "../result";
 import { Commit } from "../session/commit";
+import { invariant, isBroken, reportBug } from "../util/invariant";
 import { runAll } from "../util/parallel";
 
 /** The record that decides a two-phase commit: a trade's journal or a transaction's marker. */
@@ -61,6 +62,7 @@ export function runTwoPhase(
 	const decided = problem === undefined ? decision.commit() : decision.abort();
 	if (!decided.success) return { kind: "unknown", cause: decided.error };
 	const outcome = decided.value;
+	invariant(problem === undefined || outcome === "aborted", "a failed prepare aborts its commit");
 	if (outcome === "aborted") commit.undo();
 	runAll(
 		platform,
@@ -80,6 +82,7 @@ export function firstProblem(
 		platform,
 		steps.map((step) => () => {
 			const [isOk, found] = pcall(step);
+			if (!isOk && isBroken(found)) reportBug(platform, found);
 			problem ??= isOk ? found : new BatonError("aborted", `Baton: a step of the commit threw: ${found}`);
 			if (problem !== undefined) commit.undo();
 		}),
