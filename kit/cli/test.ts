@@ -46,7 +46,7 @@ function textOf({ path, name, message, trace }: SpecFailure, { files }: BuiltGam
 	return lines.length === 0 ? title : `${title}\n${indent(lines.join("\n"))}`;
 }
 
-/** The game whose specs are run, and which of them. */
+/** The options of one test run: which game to build, and which of its specs to run. */
 interface Choice {
 	readonly project: string;
 	readonly savedPlace?: string;

@@ -1,7 +1,10 @@
 const COMMENT_OR_STRING =
 	/(?:--)?\[(=*)\[[^]*?\]\1\]|--.*|"(?:\\[^]|[^"\\\n])*"|'(?:\\[^]|[^'\\\n])*'|`(?:\\[^]|[^`\\\n])*`/g;
 
-/** A statement that assigns to bare names. After `{` or `,` the same text is a field of a table. */
+/**
+ * Matches a Luau assignment to plain names, such as `a, b = ...`, which may create globals. The lookbehind excludes
+ * declarations, table fields and type annotations.
+ */
 const ASSIGNMENT =
 	/\b(?<!(?:[{,.:|&>=]|\b(?:local|for|type))\s*)([A-Za-z_]\w*(?:[ \t]*,[ \t]*[A-Za-z_]\w*)*)\s*=(?!=)/g;
 const FUNCTION = /\bfunction(?<!\blocal\s+function)\s+(\w+)\s*[(<]/g;

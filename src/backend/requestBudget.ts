@@ -3,14 +3,20 @@ import { perPlatform } from "../util/perPlatform";
 import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
 import { BulkLine } from "./bulkLine";
 
-/** Requests set aside while commits run: a base, so many for each session, and less than an empty server's 60 in all. */
+/**
+ * The requests reserved for commits: `base`, plus `each` for every session in one. `max` is below an empty server's
+ * budget of 60.
+ */
 const RESERVE = { base: 4, each: 2, max: 50 };
-/** Others leave a little more, or they would take each request before a waiting commit or lookup sees it. */
+/**
+ * Extra requests that lower priorities leave unused. They would otherwise take each new request before a waiting commit
+ * or lookup sees it.
+ */
 const LEAD = 2;
-/** Reads that lookups leave for joins, saves and sales: a base, and so many for each player. */
+/** The reads that lookups leave for joins, saves and sales: `base`, plus `each` per player. */
 const FLOOR = { base: 10, each: 2 };
 
-/** Not part of {@link Platform}: a game's own may lack it. */
+/** The budget method of DataStoreService. {@link Platform} omits it, because a custom platform may lack it. */
 interface BudgetService {
 	GetRequestBudgetForRequestType(kind: Enum.DataStoreRequestType): number;
 }
@@ -21,21 +27,21 @@ export interface KeyHolder {
 }
 
 /**
- * Gives commits the first call on this server's data store budget. Behind a full queue of other requests, a commit would
- * outlast a closing server. Lookups, which are the game's peeks, fetches, views and counts, leave a floor to
- * joins, saves and sales. Messages and first counts have the last call, beyond a small share.
+ * Shares this server's DataStore request budget by priority. Commits come first, since one that waits in Roblox's full
+ * queue could not finish during a shutdown. Joins, saves and sales come next, and then *lookups*: the game's peeks,
+ * fetches, views and counts. Messages and the first reads of stocks come last, but always get a small share.
  */
 export class RequestBudget {
 	/** How many sessions are in a commit, or wait to begin one. */
 	private claims = 0;
-	/** Roblox has answered 0 for kinds of requests that it did not count, so 0 means nothing until more was seen. */
+	/** True once Roblox has reported a budget above 0. Until then, 0 may mean that it does not count these requests. */
 	private isCounted = false;
-	/** The most reads that a lookup has found. A game may lower its limit, so the floor takes half of that at most. */
+	/** The highest read budget seen so far. A game may lower its limit, so `FLOOR` is capped at half of this. */
 	private maxReads = 0;
 
 	/** For each driver, the keys that it has yet to release. */
 	public readonly holders: Set<KeyHolder> = new Set();
-	/** The reads of stocks that have no count yet. */
+	/** The queue for reads of stocks that this server has not counted yet. */
 	public readonly firstCounts: BulkLine;
 	private readonly messages: BulkLine;
 
@@ -49,57 +55,63 @@ export class RequestBudget {
 		);
 	}
 
-	/** Yields until a message may be written, or a commit `isBehind` it. Once its sender `isClosing`, it leaves only the releases. */
+	/**
+	 * Yields until a message may be written. The message skips the queue if a commit waits for it (`isBehind`), or if
+	 * its driver is closing and enough budget remains for releases and commits.
+	 */
 	public awaitMessageTurn(isClosing: () => boolean, isBehind?: () => boolean): void {
 		this.messages.wait(
 			() => isBehind?.() === true || (isClosing() && this.left() > this.releases() && !this.isShort()),
 		);
 	}
 
-	/** A session begins a commit, or ends one. Does not yield. */
+	/** Call this with 1 when a session joins a commit, and with -1 when it leaves. Does not yield. */
 	public claim(sessions: 1 | -1): void {
 		this.claims += sessions;
 	}
 
-	/** Whether the budget has what the commits need. Does not yield. */
+	/** Returns true if there is no commit, or the budget covers the commits' reserve plus `spare`. Does not yield. */
 	public hasRoom(spare = 0): boolean {
 		const left = this.left();
 		return this.claims === 0 || left >= math.min(RESERVE.base + RESERVE.each * this.claims, RESERVE.max) + spare;
 	}
 
-	/** Whether a request that only shortens a wait leaves enough for all others. Does not yield. */
+	/** Returns true if there is enough budget for optional requests, which only shorten a wait. Does not yield. */
 	public hasPlenty(): boolean {
 		return this.left() > RESERVE.max + this.platform.players.GetPlayers().size();
 	}
 
-	/** Whether a request would have to queue. Does not yield. */
+	/** Returns true if a request would have to wait in Roblox's queue. Does not yield. */
 	public isEmpty(): boolean {
 		return (this.reported() ?? 1) < 1;
 	}
 
-	/** Whether commits need what is left. Does not yield. */
+	/** Returns true if commits need the remaining budget. Does not yield. */
 	public isShort(): boolean {
 		return (this.claims > 0 || !this.isCounted) && !this.hasRoom(LEAD);
 	}
 
-	/** Whether a lookup would take a request that anything else may need (rule X21). Does not yield. */
+	/** Returns true if a lookup would use budget that is reserved for higher priorities (rule X21). Does not yield. */
 	public isShortForLookups(spare = 0): boolean {
 		const reads = this.reportedOf("StandardRead") ?? this.maxReads;
 		this.maxReads = math.max(this.maxReads, reads);
 		return reads < this.floor(spare) || this.isShort();
 	}
 
-	/** Yields while commits need what is left, unless it `isCancelled`. Returns false if they still do. */
+	/** Yields while commits need the remaining budget. Returns false if it is cancelled, or times out after 20 s. */
 	public giveWay(isCancelled?: () => boolean): boolean {
 		return this.waitWhile(() => this.isShort(), isCancelled);
 	}
 
-	/** The same for a lookup, which gives way to all others. */
+	/** Like {@link giveWay}, but for a lookup, which also leaves reads for joins, saves and sales. */
 	public giveWayToAll(isCancelled?: () => boolean): boolean {
 		return this.waitWhile(() => this.isShortForLookups(), isCancelled);
 	}
 
-	/** The floor does not cover these: it sinks as players leave, before their profiles are written. */
+	/**
+	 * Returns the number of profiles that still need a release. `FLOOR` does not cover them, because it shrinks as soon
+	 * as players leave, before their last saves.
+	 */
 	private releases(): number {
 		let count = 0;
 		for (const holder of this.holders) count += holder.keys().size();
@@ -120,7 +132,7 @@ export class RequestBudget {
 		return true;
 	}
 
-	/** How many updates the server may send now; infinite if that is not known. */
+	/** Returns how many updates the server may send now, or infinity if that is unknown. */
 	private left(): number {
 		const left = this.reported();
 		this.isCounted ||= left !== undefined && left > 0;
@@ -139,5 +151,5 @@ export class RequestBudget {
 	}
 }
 
-/** The budget of a server. */
+/** Returns the server's only {@link RequestBudget}. */
 export const requestBudgetOf = perPlatform((platform) => new RequestBudget(platform));

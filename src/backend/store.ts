@@ -133,9 +133,10 @@ export class Store {
 	}
 
 	/**
-	 * Rate-limits `call`, so that commits keep their share of the key's read quota and higher ranks get the request
-	 * budget first. `call` must pass the value that it reads to `onValue`. Yields. Returns a throttling error if the
-	 * wait would exceed the timeout.
+	 * Delays `call`, a read of `key`, so that commits keep their share of the key's read quota and requests of a higher
+	 * {@link Rank} get the budget first. `call` must pass the value that it reads to `onValue`, which counts its size
+	 * against that quota. Yields. Returns a throttling error if either wait is too long. A commit's `step` never waits
+	 * for the request budget.
 	 */
 	public sparing<R>(
 		key: string,

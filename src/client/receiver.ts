@@ -55,7 +55,10 @@ export class Receiver<T extends object> implements Replica<T> {
 		remote.FireServer();
 	}
 
-	/** Returns false if a patch or the first snapshot was missed, so that a snapshot has to be asked for. */
+	/**
+	 * Applies a snapshot or patch from the server. Returns false if it is out of sequence or cannot be applied, and the
+	 * caller must then request a snapshot. Patches are ignored until that arrives.
+	 */
 	public receive(sequence: number, patch: Patch): boolean {
 		const isSnapshot = (patch as List).size() === 1;
 		if (!isSnapshot && this.hasAsked) return true;

@@ -173,8 +173,9 @@ function contains(data: unknown, text: string, seen = new Set<object>()): boolea
 }
 
 /**
- * Reports a probable early return from a trade's or transaction's function: it returned nothing after changing fewer
- * than `fewest` profiles, or a string after changing at most one. Strict mode throws only for a string.
+ * Reports a trade's or transaction's function that probably meant to cancel, but did not return false. That is assumed
+ * if it returned nothing after changing fewer than `fewest` profiles, or a string after changing at most one, unless it
+ * changed as many as its call lists. Strict mode throws only for a string that is not in the data.
  */
 export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number): void {
 	const { returned, before, after, hasChangedOthers } = deed;

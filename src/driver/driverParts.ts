@@ -31,30 +31,32 @@ import { ServerState } from "./serverState";
 import { SharingLink } from "./sharingLink";
 import { storePlace } from "./storePlace";
 
-/** What the parts of a driver tell it. */
+/** The callbacks from {@link DriverParts} to the driver or drop-in store that owns it. */
 export interface PartsListener<T extends object> {
-	/** Another server asks for a player's profile. `isForNobody`: the player has not joined there. */
+	/**
+	 * Called when another server requests a player's profile. `isForNobody` means that it is not for a joining player.
+	 */
 	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
-	/** Whether the session of a player is over for good. */
+	/** Returns true once the player has left this server. */
 	readonly hasLeft: (player: Player) => boolean;
-	/** The lock of a profile is another server's. */
+	/** Called when a session has lost its lock. */
 	readonly onLost: (session: Session<T>) => void;
 	readonly onReacquire: OpenerParts<T>["onReacquire"];
-	/** A trade left a profile to the next load. */
+	/** Called when a session ends because its record may lack a trade's outcome. The next load finishes the trade. */
 	readonly onBarred: (session: Session<T>) => void;
 }
 
-/** What keeps something in step with a driver's records: its leaderboards. */
+/** Keeps derived data in sync with a driver's records. Leaderboards implement it. */
 export interface RecordFollower {
-	/** The session of a user's record has lost its lock. Does not yield. */
+	/** Called when a user's session has lost its lock. Does not yield. */
 	lost(userId: number): void;
-	/** The driver has begun to close. Does not yield. */
+	/** Called when the driver begins to close. Does not yield. */
 	close(): void;
-	/** Yields until nothing is due, or until `deadline` on the platform's clock. */
+	/** Yields until no work is pending, or until `deadline` on the platform's clock. */
 	waitUntilDone(deadline: number): void;
 }
 
-/** What a driver is made of, wired together, and how all of it ends. */
+/** Creates and connects a driver's components, and shuts them down in order. */
 export class DriverParts<T extends object> {
 	public readonly context: Writable<LockContext<T> & SessionContext<T>>;
 	public readonly slots: KeySlots<T>;
@@ -66,12 +68,15 @@ export class DriverParts<T extends object> {
 	public readonly keys: Keys;
 	/** Undefined without `shareWith`. */
 	public readonly sharing?: SharingLink<T>;
-	/** As `DataDriver.onSaved`. */
+	/** The signal behind `DataDriver.onSaved`. */
 	public readonly onSaved: Signal<[userId: number, data: DeepReadonly<T> | undefined]>;
 	public follower?: RecordFollower;
-	/** What escrows keep for this driver, by the function that has made it. */
+	/** The objects that this driver's escrows share, keyed by the function that created each. */
 	public readonly made = new Map<Callback, object>();
-	/** A session has begun, or is taken back, with open escrow requests. The first escrow replaces this. Does not yield. */
+	/**
+	 * Called when a session starts or resumes with open escrow requests. This default only warns, and the driver's
+	 * first escrow replaces it. Does not yield.
+	 */
 	public onRequests: (session: Session<T>) => void = ({ key, live }) => {
 		const { store } = this.context;
 		for (const [, { Name }] of pairs(requestsIn(live.latest) ?? {}))
@@ -83,7 +88,7 @@ export class DriverParts<T extends object> {
 	private readonly autosave: Autosave;
 	private readonly flushes: Autosave;
 
-	/** Throws where an option of the data is no good. */
+	/** Throws if an option that describes the data, such as `defaults`, is invalid. */
 	public constructor(
 		public readonly settings: DriverSettings<T>,
 		platform: Platform,
@@ -144,7 +149,7 @@ export class DriverParts<T extends object> {
 			name: store.place,
 			what: "flushes",
 			periodSeconds: settings.flushSeconds,
-			// There is no lock to renew.
+			// Lockless profiles have no lock to renew.
 			renewSeconds: math.huge,
 		});
 		store.budget?.holders.add(this.slots);
@@ -184,7 +189,7 @@ export class DriverParts<T extends object> {
 			onBarred: hears.onBarred,
 			onRequests: (session) => this.onRequests(session),
 		});
-		// Data in memory ends with the server, saved or not.
+		// `health` ignores in-memory stores, since a crash loses their data whether or not it was saved.
 		if (store.traits.isShared) healthMonitorOf(platform).drivers.add(this);
 	}
 
@@ -196,7 +201,10 @@ export class DriverParts<T extends object> {
 		return since;
 	}
 
-	/** Somebody has taken, put back or removed the record in play, and what this server does with the data has to follow. */
+	/**
+	 * Tells leaderboards that an open record was taken over, restored or removed, since its scores may have changed. A
+	 * removal also fires `onSaved`.
+	 */
 	private tellLost({ key, state, profile }: Session<T>): void {
 		const userId = this.keys.userOf(key, profile.userIds);
 		if (userId === undefined) return;
@@ -204,13 +212,16 @@ export class DriverParts<T extends object> {
 		if (state.kind === "lost" && state.reason === "gone") this.onSaved.fire(userId, undefined);
 	}
 
-	/** Saves and flushes run on `scheduler` from now on. Does not yield. */
+	/** Runs autosaves and lockless flushes on `scheduler` from now on. Does not yield. */
 	public runOn(scheduler: SchedulerLike): void {
 		this.autosave.runOn(scheduler);
 		this.flushes.runOn(scheduler);
 	}
 
-	/** Ends everything that the driver does. Yields until `deadline` (platform's clock) at most. Errors: `roblox`. */
+	/**
+	 * Releases all profiles, and yields until pending work is done or until `deadline` on the platform's clock. Errors:
+	 * `roblox`.
+	 */
 	public closeBy(deadline: number): Result<undefined> {
 		const { name, platform } = this.context.store;
 		this.context.isClosing = true;
@@ -236,7 +247,7 @@ export class DriverParts<T extends object> {
 		this.context.trades.waitUntilThrough(deadline);
 		this.messages.messenger.waitUntilSent(deadline);
 		this.follower?.waitUntilDone(deadline);
-		// Last, because a request for a lock may come during any of these waits, and is looked up in the record.
+		// Wait for orphaned locks last, since a release request during any wait above can start another check for one.
 		this.acquirer.waitUntilGivenBack(deadline);
 		endHurry?.();
 		this.context.store.budget?.holders.delete(this.slots);

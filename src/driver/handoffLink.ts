@@ -16,7 +16,7 @@ import { DriverSettings } from "./options";
 import { ReleaseRequests } from "./releaseRequests";
 import { ServerState } from "./serverState";
 
-/** What a driver's link to handoff needs. */
+/** What a {@link HandoffLink} needs from its driver. */
 export interface LinkParts<T extends object> {
 	readonly context: Writable<ResolverContext<T> & Pick<SessionContext<T>, "tails">>;
 	readonly settings: DriverSettings<T>;
@@ -24,11 +24,14 @@ export interface LinkParts<T extends object> {
 	readonly slots: KeySlots<T>;
 	readonly acquirer: Acquirer<T>;
 	readonly messages: MessageLink<T>;
-	/** As in `PartsListener`. */
+	/** Ends a player's session because another server wants the profile. See `PartsListener.handOver`. */
 	readonly handOver: (session: Session<T>, isForNobody: boolean) => void;
 }
 
-/** A driver's side of lock handoff: whether it is on, and what messages and silence do to the driver's profiles. */
+/**
+ * Connects a driver to the server's {@link Handoff} and write-ahead log, so that its sessions react to other servers'
+ * requests and to failing heartbeats.
+ */
 export class HandoffLink<T extends object> {
 	/** Undefined while handoff is off. */
 	public requests?: ReleaseRequests<T>;
@@ -41,11 +44,14 @@ export class HandoffLink<T extends object> {
 			: Handoff.shared(platform, context.jobId);
 	}
 
-	/** The driver is its store's on this server, so the server's sweeps and redo records go through it. Does not yield. */
+	/**
+	 * Registers the driver for crash recovery of its store's records, and applies its `logStore` option. Call this once
+	 * it is known to be the server's only driver for that store. Does not yield.
+	 */
 	public enter(): void {
 		const { context, settings } = this.parts;
 		if (settings.logStore === "dataStore") dataStoreLogUsersOf(context.store.platform).add("DataDriver");
-		// A store in memory lacks the records of other servers, so a sweep would drop their tails as done.
+		// An in-memory store lacks other servers' records, so a sweep would discard their logged changes as recovered.
 		if (!context.store.traits.isShared) return;
 		const { peers, sweep } = internalsOf(context.observer!);
 		if (context.store.traits.isDataStore) peers.hasDataStoreBackend = true;
@@ -54,7 +60,7 @@ export class HandoffLink<T extends object> {
 		sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}
 
-	/** Turns handoff on where it is to be. Does not yield. */
+	/** Starts handoff and the write-ahead log, unless the options or the environment disable them. Does not yield. */
 	public start(scheduler: SchedulerLike): void {
 		const { handoff, jobId, backend } = this.parts.settings;
 		const { context, slots } = this.parts;
@@ -74,9 +80,9 @@ export class HandoffLink<T extends object> {
 			context.tails = tails;
 			earlierChangesOf(platform).tails.add(tails);
 			tails.enable(context.store.traits.usesHttp);
-			// Studio has a MemoryStore of its own, in which no live server beats.
+			// Studio's separate MemoryStore has no heartbeats of live servers, so they would all seem to have crashed.
 			if (!platform.isStudio) sweep.start();
-			// Those that were loaded before.
+			// Add the sessions that were loaded before the log was enabled.
 			for (const { writes } of slots.sessions()) writes.joinTails();
 		}
 		this.parts.server.useHandoff(used);
@@ -110,7 +116,7 @@ export class HandoffLink<T extends object> {
 					({ lock }) => !lock.maySayPresent() && used.flag(),
 					(session) => session.writes.queue.keepUp(),
 				),
-			// What the scan has just found, or a commit has just let go, is of this instant too.
+			// The log write must include changes that a drop-in scan has just found, or that a commit no longer blocks.
 			onCollect: () => backlogOf(platform).flush(),
 			onTakenForDead: () => {
 				for (const session of this.parts.slots.sessions()) session.lock.doubt();
@@ -120,7 +126,10 @@ export class HandoffLink<T extends object> {
 		used.start(scheduler);
 	}
 
-	/** Rewrites the locks that are meant, spread over so many seconds. Does not yield. */
+	/**
+	 * Calls `rewrite` for each session that matches `isMeant`, spread over `seconds` to avoid a burst of writes. Does
+	 * not yield.
+	 */
 	private spread(
 		seconds: number,
 		isMeant: (session: Session<T>) => boolean,

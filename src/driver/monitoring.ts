@@ -79,7 +79,7 @@ class ServerSignal<T extends Array<unknown>> implements BatonSignal<T> {
 	}
 }
 
-/** Throws at the caller of the signal's method. */
+/** Throws unless `handler` is a function. The error points at the game's call of the signal's method. */
 function checkHandler(handler: unknown): void {
 	if (!typeIs(handler, "function"))
 		error(`Baton: onWarning and onMetric need a function to connect, not ${typeOf(handler)}`, 3);

@@ -174,15 +174,15 @@ export interface DriverSettings<T extends object> extends DriverOptions<T> {
 	/** Seconds between saves while the log protects a profile. Undefined if the game has set `autosaveSeconds`. */
 	readonly coveredSeconds?: number;
 	readonly flushSeconds: number;
-	/** As in `GateOptions`. */
+	/** Combines the game's data with the fields stored alongside it. Undefined if records hold only the game's data. */
 	readonly codec?: Codec;
-	/** As in `GateOptions`. */
+	/** The size limit of a profile's data in bytes of JSON, if that differs from the default. */
 	readonly maxDataBytes?: number;
-	/** As in `SharingParts`. */
+	/** True for the ProfileStore and ProfileService drop-ins, where the game handles messages and purchases itself. */
 	readonly hasForeignApi?: boolean;
 	/** True if the records exist only on this server, so that the auxiliary stores are kept in memory too. */
 	readonly isLocal?: boolean;
-	/** As in `SharedBackendOptions`. */
+	/** Returns the initial data for a record that has none, if that varies between loads. Must not yield. */
 	readonly templateOf?: (key: string) => object | undefined;
 	readonly retry: Retry;
 	readonly lockWaitSeconds: number;

@@ -54,12 +54,15 @@ export class SharedKeys {
 		return queue;
 	}
 
-	/** Runs `save`, which stores a payment and yields. Meanwhile, turns wait briefly so that its request can join. */
+	/**
+	 * Runs `save`, which stores a player's payment and yields. Meanwhile, writes of this driver's shared keys wait
+	 * briefly, so that the player's request can join the next batch.
+	 */
 	public whileSaving<R>(save: () => R): R {
 		this.saving += 1;
 		const result = save();
 		this.saving -= 1;
-		// Deferred, so that the request is queued first.
+		// Defer waking the keys' queues, so that the caller can add its request first.
 		this.context.store.platform.task.defer(() => this.saved.tell());
 		return result;
 	}

@@ -79,7 +79,7 @@ export class UserSync {
 		this.arm();
 	}
 
-	/** Asks for a round `seconds` after the last one. */
+	/** Schedules a sync for at most `seconds` after the last one began, or at once if the driver is closing. */
 	public runAtPace(seconds: number): void {
 		this.runIn(this.isClosing ? 0 : this.lastAt + seconds - this.context.platform.clock());
 	}

@@ -6,7 +6,9 @@ type Table = Map<unknown, unknown>;
 
 const isFrozen = (value: object): boolean => table.isfrozen(value);
 
-/** A step pays for about 1 KB. */
+/**
+ * How many tables are cloned for each step of the garbage collector. One step makes up for about 1 KB of allocation.
+ */
 const CLONES_PER_GC_STEP = 4;
 
 /** Returns a shallow copy without the metatable, which may be protected or have `__iter`. */
@@ -21,24 +23,29 @@ function differs(source: Table, copy: Table): boolean {
 	let count = 0;
 	for (const [key, now] of getmetatable(source) === undefined ? source : rawCopy(source)) {
 		const was = copy.get(key);
-		// NaN differs from itself.
+		// NaN is not equal to itself, but an unchanged NaN must not count as a change.
 		if (!rawequal(now, was) && (rawequal(now, now) || rawequal(was, was))) return true;
 		count += 1;
 	}
 	return count !== copy.size();
 }
 
-/** Takes tables back to an earlier state in place, so that every alias of the game stays valid. Nothing here yields. */
+/**
+ * Records the contents of tables and buffers, and restores them in place so that the game's references stay valid. No
+ * method yields.
+ */
 export class Checkpoint {
 	private readonly tables = new Map<Table, Table>();
 	private readonly buffers = new Map<buffer, string>();
 	private readonly collections = new Map<Table, Collection>();
 
 	/**
-	 * Notes all tables and buffers that can be reached from `roots`. With `skipsFrozen`, it enters no frozen table.
+	 * Records all tables and buffers that are reachable from `roots`. With `skipsFrozen`, it skips frozen tables and
+	 * their contents.
 	 *
-	 * `snapshots` are immutable copies of the roots, without metatables. They are compared first, so an outdated one
-	 * only costs time. Only {@link changed} and {@link restore} cover a {@link Collection} that matches.
+	 * `snapshots` are immutable copies of the roots, without metatables. The items of a {@link Collection} that matches
+	 * its snapshot are not copied, so an outdated snapshot only costs time. Only {@link changed} and {@link restore}
+	 * cover such a collection.
 	 */
 	public constructor(roots: ReadonlyArray<object>, skipsFrozen = false, snapshots?: ReadonlyArray<object>) {
 		const { tables } = this;
@@ -53,7 +60,7 @@ export class Checkpoint {
 			height -= 1;
 			if (tables.has(source) || (skipsFrozen && isFrozen(source))) continue;
 			const copy = rawCopy(source);
-			// `table.clone` never steps the garbage collector. A new table does.
+			// `table.clone` never steps the garbage collector, so create an empty table, which does.
 			if (clones++ % CLONES_PER_GC_STEP === 0) table.create(0);
 			const snapshot = type(was) === "table" ? (was as Table) : undefined;
 			const collection = snapshot && collectionOf(copy, snapshot);
@@ -73,7 +80,9 @@ export class Checkpoint {
 		}
 	}
 
-	/** Notes each changed collection and its changed items, whose snapshots serve as their copies. */
+	/**
+	 * Adds each changed collection and its changed items to `tables`, with the items' snapshots as their old contents.
+	 */
 	private noteChangedItems(): void {
 		for (const [source, collection] of this.collections) {
 			if (isIntact(source, collection)) continue;
@@ -85,7 +94,7 @@ export class Checkpoint {
 		}
 	}
 
-	/** Whether it has noted this table or buffer. */
+	/** Returns true if this table or buffer is recorded. */
 	public has(value: unknown): boolean {
 		return this.tables.has(value as Table) || this.buffers.has(value as buffer);
 	}
@@ -94,7 +103,7 @@ export class Checkpoint {
 		return this.changed().isEmpty();
 	}
 
-	/** The noted tables and buffers whose own contents differ now. */
+	/** Returns the recorded tables and buffers that have changed, by a shallow comparison of each. */
 	public changed(): Array<object> {
 		this.noteChangedItems();
 		const changed = new Array<object>();
@@ -103,7 +112,9 @@ export class Checkpoint {
 		return changed;
 	}
 
-	/** Returns the noted tables and buffers whose place a new one has taken. Removed ones do not count. */
+	/**
+	 * Returns the recorded tables and buffers that a new one has replaced in their parent. Removed ones do not count.
+	 */
 	public replaced(): Array<defined> {
 		const replaced = new Array<defined>();
 		for (const [source, copy] of this.tables) {
@@ -116,13 +127,13 @@ export class Checkpoint {
 		return replaced;
 	}
 
-	/** Drops the tables and buffers that `other` has noted too. */
+	/** Stops tracking the tables and buffers that `other` has recorded too. */
 	public forget(other: Checkpoint): void {
 		for (const [source] of other.tables) this.tables.delete(source);
 		for (const [bytes] of other.buffers) this.buffers.delete(bytes);
 	}
 
-	/** Takes the contents of the tables and buffers that both have noted from `later`. */
+	/** Replaces the recorded contents with those in `later`, for each table and buffer that both checkpoints have. */
 	public advance(later: Checkpoint): void {
 		for (const [source, copy] of this.tables) this.tables.set(source, later.tables.get(source) ?? copy);
 		for (const [bytes, text] of this.buffers) this.buffers.set(bytes, later.buffers.get(bytes) ?? text);

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "./perPlatform";
 
-/** One failed request is common on a healthy service. */
+/** The consecutive failures that make a service `"failing"`. A single one is common on a healthy service. */
 const FAILURES_IN_A_ROW = 2;
 /**
  * Seconds after which failures are forgotten if no request follows. A server with players can go almost eight minutes
@@ -11,15 +11,15 @@ const EXPIRY_SECONDS = { dataStores: 600, other: 60 };
 /** Seconds for which a service must work before it is `"ok"` again. In a partial outage, single requests succeed. */
 const RECOVERY_SECONDS = 60;
 /**
- * That wait applies only if this share of the requests of about the last `seconds` has failed. A busy server sees two
- * failures in a row even when 1 % of its requests fail.
+ * `RECOVERY_SECONDS` applies only if at least this share of the requests in roughly the last `seconds` has failed. A
+ * busy server sees two failures in a row even when 1 % of its requests fail.
  */
 const OUTAGE = { share: 0.05, seconds: 30 };
 
 /** Tracks whether this server's requests to one Roblox service fail. Nothing here yields. */
 export class ServiceMonitor {
 	private failures = 0;
-	/** Counted apart, because reads can keep succeeding while every write fails. */
+	/** Consecutive failed writes. They are counted separately, because reads can succeed while every write fails. */
 	private failedWrites = 0;
 	private failedAt = -math.huge;
 	private recoveredAt = -math.huge;
@@ -31,7 +31,7 @@ export class ServiceMonitor {
 		private readonly expirySeconds = EXPIRY_SECONDS.other,
 	) {}
 
-	/** A request has ended. A timeout counts as a failure. */
+	/** Records the result of a request. A timeout counts as a failure. */
 	public record(isSuccess: boolean, isWrite = false): void {
 		const { at, total, failed } = this.recent;
 		const now = this.clock();
@@ -61,11 +61,14 @@ export class ServiceMonitor {
 
 /** A driver, as `health` sees it. */
 export interface MonitoredDriver {
-	/** When its oldest change was made that is neither saved nor logged, on the platform's clock. Infinite if there is none. */
+	/**
+	 * Returns the time of the driver's oldest change that is neither saved nor logged, on the platform's clock, or
+	 * infinity if there is none.
+	 */
 	unprotectedSince(): number;
 }
 
-/** What `health` reads of a server. */
+/** Returns a server's service monitors and drivers, from which `health` computes its result. */
 export const healthMonitorOf = perPlatform(({ clock }) => ({
 	dataStores: new ServiceMonitor(clock, EXPIRY_SECONDS.dataStores),
 	memoryStore: new ServiceMonitor(clock),
@@ -73,7 +76,7 @@ export const healthMonitorOf = perPlatform(({ clock }) => ({
 	drivers: new Set<MonitoredDriver>(),
 }));
 
-/** The age of a server's oldest change that is neither saved nor logged, in seconds; 0 if there is none. Does not yield. */
+/** Returns the age in seconds of a server's oldest change that is neither saved nor logged, or 0. Does not yield. */
 export function unprotectedSeconds(platform: Platform): number {
 	let since = math.huge;
 	for (const driver of healthMonitorOf(platform).drivers) since = math.min(since, driver.unprotectedSince());

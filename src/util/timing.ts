@@ -1,11 +1,11 @@
-// The times that another file or another server relies on, in seconds. `test/specs/util/timing.spec.ts` checks how they
-// relate. Running servers of earlier releases go by them too.
+// Durations in seconds that several files or other servers rely on. Servers of earlier releases assume the same values.
+// `test/specs/util/timing.spec.ts` checks the relations between them.
 
 /** A timer may wake this much early. */
 export const MOMENT_SECONDS = 0.01;
-/** Between two looks at something on this server that fires no event, such as its request budget. */
+/** The polling interval for local state that fires no event, such as the request budget. */
 export const POLL_SECONDS = 0.25;
-/** Every time below allows for answers that take so long. */
+/** The request latency that the durations below allow for. */
 export const USUAL_SECONDS = 0.5;
 export const DAY_SECONDS = 86_400;
 /** Roblox counts its quotas over this time. */
@@ -14,7 +14,7 @@ export const WINDOW_SECONDS = 60;
 /** The defaults of a driver's options. */
 export const DEFAULTS = {
 	autosave: 60,
-	/** Few enough writes of a shared key for many servers, and little to lose in a crash. */
+	/** Long enough for many servers to share a key's write quota, and short enough that a crash loses little. */
 	flush: 30,
 	lockWait: 15,
 	lockTtl: 180,
@@ -23,99 +23,124 @@ export const DEFAULTS = {
 
 const [PERIOD, LIFETIME, FLAG] = [3, 10, 6] as const;
 
-/** A server's proof of life (rules 3.1 and 3.2). */
+/** The MemoryStore heartbeat, which shows other servers that this one is running (rules 3.1 and 3.2). */
 export const HEARTBEAT = {
 	period: PERIOD,
 	lifetime: LIFETIME,
-	/** A lock may say that its holder beats while the last answered heartbeat is younger. */
+	/** Locks get the `Presence` flag only while the last acknowledged heartbeat is younger than this. */
 	flag: FLAG,
-	/** A silent server spreads the withdrawal of its flags over this, so that the last has landed when its heartbeat expires. */
+	/**
+	 * When heartbeats fail, the writes that clear the `Presence` flags are spread over this time, so that all are
+	 * stored before the last heartbeat expires.
+	 */
 	withdrawal: LIFETIME - FLAG - USUAL_SECONDS,
-	/** It spreads their return over this. */
+	/** When heartbeats work again, the writes that restore the flags are spread over this time. */
 	restoration: 10,
-	/** Good heartbeats for so long let it claim them again, and judge others. */
+	/** How long heartbeats must succeed before a server restores its flags, or declares another server crashed. */
 	trust: LIFETIME + PERIOD,
-	/** After the loss of the map, silence proves nothing for so long. */
+	/** For this long after MemoryStore has lost its data, a missing heartbeat does not prove a crash. */
 	lost: 30,
-	/** One ends within its period, with all its tries. */
+	/** The timeout of a heartbeat, including retries. It ends before the next heartbeat is due. */
 	call: PERIOD - 0.1,
-	/** After one that has failed, another follows. */
+	/** The delay before a failed heartbeat is sent again. */
 	retry: 1,
-	/** While MemoryStore is slow, one is at most so late. */
+	/** A heartbeat that is this late, as happens after a slow one, is sent without waiting for the scheduler. */
 	follow: 0.2,
-	/** A server's first loads wait for its first one. Without it, silence proves nothing for their locks. */
+	/** How long a load waits for the server's first heartbeat, without which its lock gets no `Presence` flag. */
 	first: 1,
 } as const;
 
 /** The proof that a server has stopped (rules 3.3, T4.1 and T4.6). */
 export const PROOF = {
-	/** Between two polls of its heartbeat. */
+	/** The interval between reads of the other server's heartbeat. */
 	poll: 0.5,
-	/** A server without a new heartbeat for so long has missed one. */
+	/** A server whose heartbeat has not changed for this long has missed one. */
 	missed: PERIOD + USUAL_SECONDS,
-	/** So long after its heartbeat has expired, a living server has withdrawn its flags. */
+	/** This long after its heartbeat expires, a server that is still running has cleared its `Presence` flags. */
 	withdrawn: 1,
-	/** The silence that proves a stop where nothing tells that the map was lost. */
+	/** How long a heartbeat must be missing if this server would not notice that MemoryStore has lost its data. */
 	untold: LIFETIME + 1 + USUAL_SECONDS,
-	/** A proof counts for so long after its last poll. */
+	/** How long a proof stays valid after its last read. */
 	fresh: PERIOD,
-	/** By so much the latency of a slow service commonly grows before a poll is judged. */
+	/** Extra delay before a proof's second read while MemoryStore is slow, in case its latency is still growing. */
 	jitter: 0.15,
-	/** A missed heartbeat is found out in this time, the reads included. */
+	/**
+	 * The default wait to learn whether a server is running: enough to detect a missed heartbeat, including the reads.
+	 */
 	verdict: 5,
-	/** A stop is commonly proved in this time. A load that has met a silent holder waits so much longer. */
+	/** The time allowed for a whole proof. A load that finds no heartbeat may exceed its deadline by this much. */
 	whole: 15,
-	/** A sweep waits so long for one. */
+	/** How long a sweep waits for a proof. */
 	sweep: 20,
 };
 
-/** How a lock changes hands between two living servers. */
+/** The handoff of a session lock between two running servers. */
 export const HANDOFF = {
-	/** Between two requests of one load. */
+	/** The interval at which a waiting load repeats its release request. */
 	request: 4,
-	/** A request, the release and the reply take up to this. */
+	/** The time allowed for a request, the release and the reply. A load with less time left asks no new holder. */
 	handover: 6,
-	/** A hint commonly arrives in this time, and its holder saves. */
+	/** How long a driver without handoff waits after asking a lock's holder to save, since it receives no reply. */
 	hint: 4,
-	/** `peek` waits so long for that. */
+	/** How long `peek` with `savesFirst` waits for the save. */
 	peek: 5,
-	/** A load over HTTP pauses for so long at most. By then the proof of a stop has woken it. */
+	/**
+	 * The longest pause between the attempts of a load over HTTP. If the holder has crashed, the proof ends it sooner.
+	 */
 	httpPoll: LIFETIME + 2,
-	/** A release that takes longer gives the lock up through MemoryStore as well (rule T4a.1). */
+	/**
+	 * A release that takes longer than this is also logged in MemoryStore, so that another server can take the lock
+	 * (rule T4a.1).
+	 */
 	logRelease: 1,
-	/** Between two looks of a holder for requests in MemoryStore, and how long those last there. */
+	/** The interval at which a server checks MemoryStore for release requests. They expire after `box`. */
 	boxPoll: 6,
 	box: 30,
-	/** Between two tries to subscribe. */
+	/** The delay before a failed MessagingService subscription is retried. */
 	resubscribe: 10,
 };
 
 /** The write-ahead log. */
 export const TAILS = {
-	/** Each place holds up a save for so long at most (rule T3.3). */
+	/**
+	 * How long a save waits for a write of the primary log or the spill log. `Tails.writeAhead` extends this while the
+	 * service is slow (rule T3.3).
+	 */
 	hold: { primary: 1.2, spill: 5 },
-	/** A call of the primary log takes two round trips, and so long at most with all its tries. */
+	/** The timeout of a request to the primary log, including retries. An update takes two round trips. */
 	primaryCall: 6,
-	/** Failing generations are reported once the last one that was stored is so old. */
+	/** Failing or hanging log writes cause a warning once the last successful one is this old. */
 	lasting: 3 * PERIOD + USUAL_SECONDS,
-	/** Generations may be missing for so long before their profiles are saved every minute (rule T3.4). */
+	/** Once the log has lacked changes for this long, profiles are saved every minute (rule T3.4). */
 	grace: 10,
-	/** A place that has failed is avoided for so long, as is a lone player's save in place of a generation (rule T5.8). */
+	/** How long the log avoids a store that has failed, or direct saves after a slow one (rule T5.8). */
 	avoid: 30,
-	/** Between the writes for a lone player: fewer than 15 a minute. */
+	/** The minimum interval between DataStore writes for a server's only player, which keeps them under 15 a minute. */
 	lone: 4.2,
-	/** Divided by a server's players: the time between its generations while MemoryStore fails. 7 writes a player-minute. */
+	/**
+	 * While MemoryStore fails, the interval between log writes is at least this divided by the number of players. That
+	 * allows 7 DataStore writes a minute for each player.
+	 */
 	failover: 8.5,
-	/** A lone player's save is overdue after this. A data store commonly answers within 0.6 s. */
+	/**
+	 * If a save that replaces a log write takes longer than this, the log is written too. A DataStore usually responds
+	 * within 0.6 s.
+	 */
 	directSave: 0.75,
-	/** Between two warnings of one cause. */
+	/** The minimum interval between warnings with the same cause. */
 	warning: 300,
-	/** An unchanged primary log is written again after this, in case MemoryStore has lost it; an empty one after the second. */
+	/**
+	 * An unchanged primary log is rewritten at this interval, in case MemoryStore has lost it. An empty one uses
+	 * `emptyRefresh`.
+	 */
 	refresh: 30,
 	emptyRefresh: 3600,
-	/** A server leaves its primary log alone for so long once MemoryStore keeps throttling: the game shares that quota. */
+	/** The pause in writes of the primary log after two in a row were throttled, since the game shares that quota. */
 	throttled: 12,
-	/** A tail that this version of the game refuses waits so long for a server that accepts it (rule T4.4). */
+	/**
+	 * How long logged changes that this version of the game rejects are kept for a server that accepts them
+	 * (rule T4.4).
+	 */
 	refused: 600,
 	/** A redo record that keeps failing gets its last try after this, which lets the player in within ten minutes (rule E18). */
 	failingRedo: 500,
@@ -123,19 +148,25 @@ export const TAILS = {
 
 /** The sweep of crashed servers' logs (rules T5.10 and T5.13). */
 export const SWEEP = {
-	/** A server sweeps at a random moment within this time of its start. */
+	/** A server's first sweep runs at a random moment within this time of its start. */
 	first: 60,
-	/** Between its sweeps, and between its check-ins on the roster. */
+	/** The interval between a server's sweeps, and between renewals of its roster entry. */
 	period: 300,
-	/** A server is overdue so long after it has missed a check-in. */
+	/** A server is overdue, and so is checked for a crash, once the renewal of its roster entry is this late. */
 	slack: 60,
-	/** Each sweep passes over those that are overdue by less than a random part of this, so that few find the same one. */
+	/**
+	 * A sweep skips servers that are overdue by less than a random time up to this, so that few sweeps pick the same
+	 * one.
+	 */
 	spread: 120,
-	/** A claim keeps other sweeps away for so long. */
+	/** How long other sweeps skip a server that one sweep has claimed. */
 	claim: 120,
-	/** A spill stays closed for so long before its locks are taken: its server may live, cut off from both services. */
+	/**
+	 * How long a sweep waits between closing a spill log and taking its server's locks. That server may still be
+	 * running, cut off from both services.
+	 */
 	grace: 600,
-	/** Between two records: a small server may be finishing a large one, on its own request budget. */
+	/** The pause between records, since a small server may be recovering a large one on its own request budget. */
 	record: 1,
 	/** Tails that no server could apply are given up after this. */
 	abandon: 30 * DAY_SECONDS,
@@ -145,77 +176,114 @@ const [LEASE, COORDINATOR] = [10, 60];
 
 /** Trades, transactions and purchases. */
 export const COMMIT = {
-	/** Changes wait for a commit for so long at most. Without a bound, one failing key would stop all saves (rule E7). */
+	/**
+	 * The longest that later changes wait for a commit. Without a limit, one failing key would stop all saves
+	 * (rule E7).
+	 */
 	hold: 5,
-	/** The same while a redo record is impossible, if the commit has spent some of that time behind another. */
+	/**
+	 * The limit to which `hold` is extended if the commit was queued behind another and no redo record can be logged.
+	 */
 	queuedHold: 7,
-	/** How long a write of a trade is tried, its decision, and a step of its recovery. */
+	/**
+	 * How long a trade's writes are retried. `decision` applies to its outcome, and `recovery` to each recovery step.
+	 */
 	write: 15,
 	decision: 30,
 	recovery: 10,
-	/** Between two rounds of tries of a step that edits wait for. */
+	/** The pause between rounds of retries of a commit's step, while later edits depend on that commit. */
 	round: 3,
-	/** Between two questions about an undecided transaction. Until the answer, edits may come that an abort would drop. */
+	/**
+	 * The interval between retries of an undecided transaction. It is short because an abort drops the edits made
+	 * meanwhile.
+	 */
 	undecided: 8,
-	/** A transaction's lock lasts so long if it does not say so itself. */
+	/** The default lifetime of a transaction's lock on a lockless key. */
 	lease: LEASE,
-	/** Others give a transaction's coordinator so long to finish, and a closing server so long (rule E14). */
+	/**
+	 * How long other servers wait by default before they abort a prepared transaction. One that is shutting down waits
+	 * at most `closing` (rule E14).
+	 */
 	coordinator: COORDINATOR,
 	closing: 12,
-	/** A transaction waits so long beyond a lease for its lockless keys, and a flush or fetch so long in all. */
+	/**
+	 * A transaction waits for its lockless keys for a lock's lifetime plus this. A flush or fetch waits `flushWait` in
+	 * total.
+	 */
 	lockWait: COORDINATOR + 30,
 	flushWait: 2 * COORDINATOR,
-	/** A commit waits so long for a key's quota: a little more than a write counts against it. */
+	/** How long a commit waits for a key's write quota: slightly longer than a write counts against it. */
 	keyQuota: WINDOW_SECONDS + 6,
-	/** The same for the server's requests. Then it goes ahead: Baton's own have given way, so the game uses them up. */
+	/**
+	 * How long a commit waits for the server's request budget. It then starts anyway: Baton's other requests have been
+	 * held back, so the game itself is using up the budget.
+	 */
 	budget: 30,
 	/** On a busy server, the longest pause before waiting calls start together, and their timeout (rule E27). */
 	pacing: 5,
 	congestion: 60,
-	/** A load waits so long for the markers of its messages. After that those arrive during play. */
+	/**
+	 * How long a load waits for the outcomes of the transactions that sent its messages. After that, those messages
+	 * arrive during play.
+	 */
 	markers: 3,
 };
 
 /** Messages to records. */
 export const MESSAGES = {
-	/** No try of a send begins later than this after the first. */
+	/** A send starts no retry later than this after its first attempt. */
 	lastTry: 60,
-	/** A record keeps every id for so long, so that a late try always finds its own. */
+	/** How long a record remembers a message's id, so that a late retry is recognized as a duplicate. */
 	keptId: 600,
-	/** Messages wait in a record for so long after its release: its server may take the profile back, after a failed teleport. */
+	/**
+	 * For this long after a release, messages are only queued in the record, since its server may resume the session
+	 * after a failed teleport.
+	 */
 	afterRelease: 60,
-	/** A server forwards a kept message for so long after it has last met it. The sender's session meets it at each write. */
+	/**
+	 * How long a server tries to forward a rejected message after last seeing it in the sender's record. The sender's
+	 * session sees it at each write.
+	 */
 	care: 600,
-	/** Between two polls of a record with a transaction's message. Commonly its sender has seen to that by the first. */
+	/**
+	 * The base interval between checks of a message whose transaction is undecided. Its sender has usually settled it
+	 * before the first check.
+	 */
 	poll: 3,
 };
 
 /** The flushes of lockless keys (rule 6.6). */
 export const FLUSH = {
-	/** One may be unanswered for so long before its updates are given up as unknown. */
+	/** After this long without a response, a flush is no longer retried, and its result is reported as unknown. */
 	unanswered: 3600,
 	/** A writer's entry in the record's `Meta.Flushed` is removed only once it is this old. */
 	idle: DAY_SECONDS,
-	/** A server counts as a writer of the key for so long after its last one. */
+	/** A server counts as one of a key's writers for this long after its last flush. */
 	recent: 300,
 };
 
 const [DRIVERS, RELEASE] = [28, 8];
 
-/** The end of a server, which Roblox gives 30 s. */
+/** Server shutdown, for which Roblox allows 30 s. */
 export const SHUTDOWN = {
-	/** Each driver has so long: the last answers need the rest. */
+	/** The deadline for closing each driver. The remaining time is for responses to the last requests. */
 	drivers: DRIVERS,
-	/** The server waits a little longer, so that each can say what it leaves. */
+	/** The server waits slightly longer than `drivers`, so that each driver can report what it could not save. */
 	server: DRIVERS + 1,
-	/** At its start, it waits so long for players who are yet to leave. */
+	/** How long a shutdown first waits for the remaining players to leave. */
 	leavers: 3,
-	/** So long before the end it waits no longer for commits: time for a release and three more tries (rule 7.1). */
+	/**
+	 * A driver stops waiting for commits this long before its deadline, to leave time for a release and three retries
+	 * (rule 7.1).
+	 */
 	release: RELEASE,
-	/** Until then, other requests give way to commits (rule E13). */
+	/**
+	 * The time that a shutdown leaves for commits, and so the longest that other requests are held back for them
+	 * (rule E13).
+	 */
 	commits: DRIVERS - RELEASE,
-	/** It waits so long for escrows. The players' next servers settle what is left. */
+	/** How long a shutdown waits for escrow requests. The players' next servers settle the rest. */
 	escrows: 10,
-	/** No pause between two tries is longer. */
+	/** The longest delay between retries during a shutdown. */
 	pause: 4,
 };

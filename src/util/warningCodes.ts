@@ -1,6 +1,6 @@
-// Every warning has a code and a severity here. Games rely on both, so never rename a code. No code may contain another,
-// because the kit's `expectWarning` matches any part of a warning. `npm run docs -- --write` generates docs/warnings.md from the
-// comments below, so their links are relative to that page.
+// Every warning has a code and a severity here. Games rely on both, so never rename a code. No code may contain
+// another, because the kit's `expectWarning` matches any part of a warning. `npm run docs -- --write` generates
+// docs/warnings.md from the comments below, so their links are relative to that page.
 
 /** Studio */
 const STUDIO = {

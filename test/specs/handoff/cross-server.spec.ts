@@ -83,7 +83,7 @@ export = () => {
 				});
 			});
 
-			it("the pauses between attempts are 0.5 s, 1 s, then 2 s", () => {
+			it("a load retries a locked record after 0.5 s, 1 s, then every 2 s", () => {
 				withServers({ profile, firstDriver: { handoff: false } }, (servers, world) => {
 					const { s1, s2 } = servers;
 					servers.settle(s1, 5);
@@ -122,7 +122,7 @@ export = () => {
 				});
 			});
 
-			it("the kick comes once, whatever the number of requests", () => {
+			it("several requests for one lock cause only one kick and one save", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2, s3 } = servers;
 					servers.settle(s1, 5, 1);
@@ -153,7 +153,7 @@ export = () => {
 	}
 
 	describe("rule 4.5: which release requests get a reply, and which end a session", () => {
-		it("a key that is not held here, or under another token, is answered at once", () => {
+		it("a request for a key that is not held, or with the wrong token, gets an immediate reply and ends no session", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const since = world.now();
@@ -226,8 +226,8 @@ export = () => {
 		});
 	});
 
-	describe("wake-ups", () => {
-		it("a reply that comes while an attempt is under way makes the next one follow at once", () => {
+	describe("a load that waits for a lock", () => {
+		it("retries at once if the holder's reply arrives during an attempt", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				servers.settle(s1, 5, 1);
@@ -246,7 +246,7 @@ export = () => {
 			});
 		});
 
-		it("a new holder gets a request at once, without waiting for the repeat interval", () => {
+		it("sends a release request to a new holder without waiting for the repeat interval", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2, s3 } = servers;
 				servers.settle(s1, 5);
@@ -274,7 +274,7 @@ export = () => {
 	});
 
 	describe("rule 1.4: no orphan locks", () => {
-		it("an acquire that arrives after its load has failed takes no lock", () => {
+		it("a load's write that arrives after the load has failed takes no lock", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				servers.visit(s2, 5);
@@ -289,7 +289,7 @@ export = () => {
 			});
 		});
 
-		it("a lock that nothing owns is cleared before the request is answered", () => {
+		it("a release request for a lock without a session makes its server remove that lock", () => {
 			withServers({}, (servers) => {
 				const { s1, s2, s3 } = servers;
 				servers.visit(s2, 8);
@@ -301,7 +301,7 @@ export = () => {
 			});
 		});
 
-		it("an acquire that is applied again after its own and a later session have ended leaves no lock", () => {
+		it("a load's write that is duplicated after its session and a later one have ended leaves no lock", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2, s3 } = servers;
 				s1.fault({ key: KEY, durableOnly: true, effect: "duplicate", seconds: 20, count: 1 });
@@ -316,7 +316,7 @@ export = () => {
 			});
 		});
 
-		it("two servers ask for the same orphan at once: both are answered", () => {
+		it("two servers that request the same orphaned lock at once both get a reply", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2, s3 } = servers;
 				const since = world.now();
@@ -328,7 +328,7 @@ export = () => {
 			});
 		});
 
-		it("requests for one lock share the retries of a store that fails", () => {
+		it("repeated requests for one orphaned lock share one retry loop while the DataStore fails", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				s1.fault({ key: KEY, effect: "failBefore" });
@@ -353,7 +353,7 @@ export = () => {
 			});
 		});
 
-		it("a request that comes late for an orphan does not touch the session that began since", () => {
+		it("a late request for an orphaned lock does not end a newer session on that key", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = servers.settle(s1, 5);

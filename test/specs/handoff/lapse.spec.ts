@@ -58,7 +58,7 @@ function keepsCoins({ holder, arrival }: Scene): void {
 }
 
 export = () => {
-	it("rule 3.3: a write delayed in Roblox's queue does not take a lock with an expired crash proof", () => {
+	it("rule 3.3: a takeover does not take the lock if its crash proof expires while it waits in Roblox's queue", () => {
 		comesBack("proof", QUEUED, keepsCoins);
 	});
 
@@ -70,7 +70,7 @@ export = () => {
 		comesBack("age", QUEUED, keepsCoins);
 	});
 
-	it("rule 2.3: an expired lock is kept if another load saw the heartbeat just before this one began", () => {
+	it("rule 2.3: a takeover leaves an expired lock alone if another load has just seen its holder's heartbeat", () => {
 		comesBack("age", { ...FAILING, tries: 3 }, (scene, world) => {
 			const { holder, taker } = scene;
 			const handoffOf = ({ server }: Town) => Handoff.shared(server.platform, server.jobId);
@@ -121,7 +121,7 @@ export = () => {
 		});
 	}
 
-	it("a load whose crash proof has expired fails at once on a trade that cannot be finished", () => {
+	it("a load that finds an unrecoverable trade after an abandoned takeover fails instead of retrying", () => {
 		comesBack("age", FAILING, ({ taker, arrival }, world) => {
 			const record = taker.record(KEY)!;
 			const PendingTransaction = { Key: "CKTxn_gone", Token: "gone" };
@@ -132,7 +132,7 @@ export = () => {
 		});
 	});
 
-	it("a load whose player has left stops reading an expired lock's log from a failing MemoryStore", () => {
+	it("a load stops retrying failed reads of a crashed server's log once its player has left", () => {
 		playWith({}, (holder, world) => {
 			holder.join();
 			holder.server.crash();

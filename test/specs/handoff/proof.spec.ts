@@ -87,7 +87,7 @@ export = () => {
 				});
 			});
 
-			it("without a primary log, takes no longer for a load that starts during another load's proof", () => {
+			it("takes the usual time for a load that starts during another load's proof, if there is no primary log", () => {
 				withServers({ profile }, ({ s1, s2 }, world) => {
 					for (const user of [7, 8]) s1.join(user);
 					s1.server.crash();
@@ -103,7 +103,7 @@ export = () => {
 				});
 			});
 
-			it("is discarded after a failed read", () => {
+			it("restarts after a failed heartbeat read", () => {
 				crashed({ profile }, 5, (servers, world, coming) => {
 					awaitFirstEmpty(servers, world);
 					// A read and its one retry.
@@ -140,7 +140,7 @@ export = () => {
 				});
 			});
 
-			it("is finished by the same load past the join's deadline, if it began in time", () => {
+			it("lets a join succeed after its deadline, if the proof began before it", () => {
 				crashed({ profile, driver: { lockWaitSeconds: 3.5 } }, 9, (servers, world, coming) => {
 					const since = world.now();
 					const taker = coming.wait();
@@ -156,7 +156,7 @@ export = () => {
 				});
 			});
 
-			it("fails the join if it began in time but fails past the deadline", () => {
+			it("ends an overdue join with profile_locked if the heartbeat reads fail", () => {
 				crashed({ profile, driver: { lockWaitSeconds: 3.5 } }, 9, (servers, world, coming) => {
 					awaitFirstEmpty(servers, world);
 					world.wait(1);
@@ -173,7 +173,7 @@ export = () => {
 				});
 			});
 
-			it("is not awaited if heartbeats stop only after the deadline", () => {
+			it("does not extend a join whose deadline passes before the holder's heartbeat expires", () => {
 				crashed({ profile, driver: { lockWaitSeconds: 3 } }, 5, (_servers, _world, coming) => {
 					const taker = coming.wait();
 					must(taker.cause?.type === "profile_locked", "the join worked");

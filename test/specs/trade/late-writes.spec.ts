@@ -53,12 +53,13 @@ function check(
 export = () => {
 	for (const { title, where } of WRITES) {
 		for (const [effect, how] of [
-			["landLate", "lands late, after its caller heard an error"],
-			["duplicate", "lands a second time"],
-			["both", "lands late, and its second try too"],
+			["landLate", "returns an error but is applied later"],
+			["duplicate", "is applied twice"],
+			["both", "and its retry are both applied late"],
 		] as const) {
 			describe(`rule 8.1: ${title} ${how}`, () => {
-				for (const seconds of LANDS_AFTER) it(`${seconds} s later`, () => check(where, effect, seconds));
+				for (const seconds of LANDS_AFTER)
+					it(`the trade stays atomic with a delay of ${seconds} s`, () => check(where, effect, seconds));
 			});
 		}
 	}

@@ -84,20 +84,23 @@ function outage(
 export = () => {
 	for (const [name, cast] of CASTS) {
 		for (const step of stepsOf(cast)) {
-			describe(`${name}: the server dies right before ${step.title}`, () => {
+			describe(`${name}: the server crashes right before ${step.title}`, () => {
 				for (const follow of FOLLOWS)
-					it(`then ${follow.title}`, () => crash(cast, step, "crashBefore", follow));
+					it(`the transaction is atomic when ${follow.title}`, () =>
+						crash(cast, step, "crashBefore", follow));
 			});
-			describe(`${name}: the server dies right after ${step.title}`, () => {
-				for (const follow of FOLLOWS) it(`then ${follow.title}`, () => crash(cast, step, "crashAfter", follow));
+			describe(`${name}: the server crashes right after ${step.title}`, () => {
+				for (const follow of FOLLOWS)
+					it(`the transaction is atomic when ${follow.title}`, () => crash(cast, step, "crashAfter", follow));
 			});
-			describe(`${name}: the answer of ${step.title} is lost`, () => {
-				for (const follow of FOLLOWS) it(`then ${follow.title}`, () => loseAnswer(cast, step, follow));
+			describe(`${name}: the response to ${step.title} is lost`, () => {
+				for (const follow of FOLLOWS)
+					it(`the transaction is atomic when ${follow.title}`, () => loseAnswer(cast, step, follow));
 			});
 			for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
 				describe(`${name}: ${step.title} times out (${effect})`, () => {
 					const [first] = FOLLOWS;
-					it(`then ${first.title}`, () => outage(cast, step, effect, first));
+					it(`the transaction is atomic when ${first.title}`, () => outage(cast, step, effect, first));
 				});
 			}
 		}

@@ -29,20 +29,20 @@ function peekAndRead(parties: Parties, house: House, order: ReadonlyArray<Party>
 
 /** Every reader that a kind allows, in either order, by two servers at once, before and after `ttlSeconds`. */
 export const FOLLOWS: ReadonlyArray<Follow> = [
-	{ title: "all are read on a fresh server", run: (parties, [one]) => peekAndRead(parties, one, parties.cast) },
+	{ title: "a new server reads the records", run: (parties, [one]) => peekAndRead(parties, one, parties.cast) },
 	{
-		title: "all are read in the other order",
+		title: "the records are read in reverse order",
 		run: (parties, [one]) => peekAndRead(parties, one, reversed(parties.cast)),
 	},
 	{
-		title: "all are read after ttlSeconds",
+		title: "the records are read after ttlSeconds",
 		run: (parties, [one]) => {
 			parties.world.wait(EXPIRY_SECONDS);
 			return peekAndRead(parties, one, parties.cast);
 		},
 	},
 	{
-		title: "two servers read them at once, each in its own order",
+		title: "two servers read the records at once, in different orders",
 		run: (parties, houses) => {
 			const { world, cast } = parties;
 			const seen = new Array<Outcome>();

@@ -22,8 +22,8 @@ export function stepsOf(cast: ReadonlyArray<Party>): ReadonlyArray<Step> {
 	for (const party of cast) if (party.isLockless) add(party, 1, "lock", "aborted");
 	for (const party of cast) add(party, prepareOf(party), "prepare", "aborted");
 	const marker = { store: MARKER_STORE, op: "UpdateAsync", nth: 1 };
-	steps.push({ title: "the marker", where: marker, before: "aborted", after: "committed" });
-	for (const party of cast) add(party, prepareOf(party) + 1, "cleaning", "committed", true);
+	steps.push({ title: "the marker's write", where: marker, before: "aborted", after: "committed" });
+	for (const party of cast) add(party, prepareOf(party) + 1, "cleanup write", "committed", true);
 	steps.push({
 		title: "the marker's removal",
 		where: { store: MARKER_STORE, op: "RemoveAsync" },

@@ -81,7 +81,7 @@ export = () => {
 			});
 		});
 
-		it("that changes one profile is a plain write without a marker", () => {
+		it("uses a single write and no marker if it changes only one profile", () => {
 			for (const cast of [TWO_LOCKED, MIXED, TWO_LOCKLESS]) {
 				open(cast, (parties) => {
 					const { profiles, host, world, since } = parties;
@@ -96,7 +96,7 @@ export = () => {
 			}
 		});
 
-		it("rule 6.5: that changes nothing commits without writing data", () => {
+		it("rule 6.5: commits without writing data if it changes nothing", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { profiles, host } = parties;
 				expect(host.server.run(() => transaction(profiles, () => {})).unwrap()).to.equal("committed");
@@ -120,7 +120,7 @@ export = () => {
 			});
 		});
 
-		it("the positional form gets data by position and returns the next ones, or false", () => {
+		it("in the positional form, passes a list of data to a function that returns a new list or false", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { host } = parties;
 				const profiles = parties.profiles as unknown as [Profile<Purse>, Profile<Purse>];
@@ -168,8 +168,8 @@ export = () => {
 		}
 	});
 
-	describe("a transaction refuses", () => {
-		it("rule 6.5: busy, where another trade or transaction has a profile; nothing is written", () => {
+	describe("a transaction fails", () => {
+		it("rule 6.5: with busy if a profile is in another transaction, which still commits", () => {
 			open(MIXED, (parties, world) => {
 				parties.start();
 				const again = errorOf(parties.run());
@@ -179,7 +179,7 @@ export = () => {
 			});
 		});
 
-		it("a released profile with released, a closed lockless one with profile_closed", () => {
+		it("with released for a released profile, and with profile_closed for a closed lockless one", () => {
 			open(MIXED, (parties) => {
 				const { host, profiles } = parties;
 				const [player, guild] = profiles as unknown as [Profile<Purse>, LocklessProfile<Purse>];
@@ -191,7 +191,7 @@ export = () => {
 			});
 		});
 
-		it("data that cannot be stored: aborted with cause invalid_data, every lock given back", () => {
+		it("with aborted and the cause invalid_data for unstorable data, and releases its locks", () => {
 			open(MIXED, (parties) => {
 				const { host, profiles, cast } = parties;
 				const result = host.server.run(() =>
@@ -208,7 +208,7 @@ export = () => {
 			});
 		});
 
-		it("data that cannot be stored, where it changes one profile alone: nothing is written", () => {
+		it("without a write if its only changed profile gets unstorable data", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { host, profiles } = parties;
 				const result = host.server.run(() =>
@@ -219,7 +219,7 @@ export = () => {
 			});
 		});
 
-		it("new data that does not fit in a record beside the old data, with both sizes in the message", () => {
+		it("with the size in its message if the old and new data do not fit in one record together", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { host, profiles } = parties;
 				const big = string.rep("x", 2_200_000);
@@ -238,7 +238,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.5: a change to one profile if another participant's lock is lost", () => {
+	it("rule 6.5: a transaction that changes one profile aborts if an unchanged participant has lost its lock", () => {
 		open(TWO_LOCKED, (parties, world) => {
 			const { host, profiles, cast } = parties;
 			const record = parties.record(cast[1]);
@@ -275,7 +275,7 @@ export = () => {
 		});
 	});
 
-	it("rule 1.4: no lock is stored after its release, and the next write clears an orphan at once", () => {
+	it("rule 1.4: a late write cannot restore a released transaction lock, and a flush clears an orphaned one", () => {
 		open(MIXED, (parties, world) => {
 			const [, guild] = MIXED;
 			const { store, key } = guild;
@@ -345,7 +345,7 @@ export = () => {
 	describe("misuse releases all locks, writes nothing and throws", () => {
 		const misuse: ReadonlyArray<readonly [string, string, (parties: Parties) => void]> = [
 			["no profiles", "one or more", () => transaction([], () => {})],
-			["something else than a profile", "opened", () => transaction([{} as never], () => {})],
+			["a participant that is not a profile", "opened", () => transaction([{} as never], () => {})],
 			["no function", "function", ({ profiles }) => transaction(profiles, undefined as never)],
 			["an unknown option", "txTTL", ({ profiles }) => transaction(profiles, () => {}, { txTTL: 1 } as never)],
 			[
@@ -354,12 +354,12 @@ export = () => {
 				({ profiles }) => transaction(profiles, () => {}, { lockTtlSeconds: 0 }),
 			],
 			[
-				"ctx.set of nothing",
+				"ctx.set without data",
 				"next data",
 				({ profiles }) => transaction(profiles, (ctx) => ctx.set(profiles[1], undefined as never)),
 			],
 			[
-				"ctx.get of a profile that takes no part",
+				"ctx.get of a profile that is not a participant",
 				"of this transaction",
 				({ profiles }) =>
 					transaction([profiles[1]], (ctx) => {
@@ -423,7 +423,7 @@ export = () => {
 			});
 		}
 
-		it("the context after the callback has returned", () => {
+		it("using ctx after the callback has returned", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { profiles, host } = parties;
 				let late: (() => void) | undefined;
@@ -469,7 +469,7 @@ export = () => {
 			});
 		});
 
-		it("the positional form with another driver's profile, or the wrong number of data", () => {
+		it("the positional form with another driver's profile, or returning data for too few profiles", () => {
 			open(FIVE, (parties) => {
 				const driver = parties.host.driver("Players");
 				const profiles = parties.profiles as unknown as ReadonlyArray<Profile<Purse>>;

@@ -47,7 +47,7 @@ export = () => {
 
 	describe("the marker outlives every prepared record", () => {
 		for (const [name, cast] of CASTS) {
-			it(`${name}: the marker stays while one record still carries its Pending, and goes once none does`, () => {
+			it(`${name}: the marker is removed only after the last record's Pending is cleared`, () => {
 				withParties(cast, (parties, _fresh, world) => {
 					expect(parties.run().unwrap()).to.equal("committed");
 					const last = cast[cast.size() - 1];
@@ -65,7 +65,7 @@ export = () => {
 			});
 		}
 
-		it("the marker is removed once the new holder of a participant's lost lock has cleaned its record", () => {
+		it("the marker is still removed if another server takes a participant's lock and clears its Pending", () => {
 			withParties(TWO_LOCKED, (parties, [fresh], world) => {
 				const [a, b] = TWO_LOCKED;
 				const { store, key } = a;
@@ -114,7 +114,7 @@ export = () => {
 	});
 
 	describe("every kind of write first resolves a pending transaction", () => {
-		it("a queued flush", () => {
+		it("a flush of lockless updates", () => {
 			undecided(TWO_LOCKLESS, (parties, [fresh]) => {
 				const [guild] = TWO_LOCKLESS;
 				fresh.flush(guild, 1000);
@@ -144,7 +144,7 @@ export = () => {
 			});
 		});
 
-		it("a trade's prepare, right after a transaction that its record still carries", () => {
+		it("a trade's prepare, on a record that still has a committed transaction's Pending", () => {
 			withParties(TWO_LOCKED, (parties, [fresh]) => {
 				const [a, b] = parties.profiles as unknown as [Profile<Purse>, Profile<Purse>];
 				const { server } = parties.host;
@@ -163,7 +163,7 @@ export = () => {
 			});
 		});
 
-		it("another transaction's prepare over a record that still carries the last one: that outcome becomes its data", () => {
+		it("a second transaction's prepare, so that the first stays committed if the second aborts", () => {
 			withParties(TWO_LOCKED, (parties, [fresh], world) => {
 				const [a, b] = parties.profiles as unknown as [Profile<Purse>, Profile<Purse>];
 				const { server } = parties.host;
@@ -181,7 +181,7 @@ export = () => {
 			});
 		});
 
-		it("rule 7.3, restoreAt: the current record is resolved first, then only the data come from the version", () => {
+		it("rule 7.3: restoreAt, which restores the old version's data without its Pending", () => {
 			undecided(TWO_LOCKED, (parties, [fresh], world) => {
 				const [a] = TWO_LOCKED;
 				const restored = fresh.server.run(() =>
@@ -212,7 +212,7 @@ export = () => {
 		}
 	});
 
-	it("the decision is read past every cache: a stale read of the record or the marker is never shown", () => {
+	it("readers see a committed transaction even if GetAsync returns stale values", () => {
 		withParties(TWO_LOCKLESS, (parties, [fresh], world) => {
 			const guild = TWO_LOCKLESS[0];
 			expect(parties.outcomeOf(fresh.read(guild), guild)).to.equal("aborted");
@@ -224,7 +224,7 @@ export = () => {
 		});
 	});
 
-	it("rule 6.3: a pending transaction is resolved in its own format, and migrated afterwards", () => {
+	it("rule 6.3: a server with a new migration applies a pending transaction first, and then migrates the result", () => {
 		withParties(TWO_LOCKLESS, (parties, _fresh, world) => {
 			const [guild, other] = TWO_LOCKLESS;
 			expect(parties.run().unwrap()).to.equal("committed");
