@@ -11,23 +11,18 @@ import {
 	Result,
 } from "../src/internal";
 import { DeskOptions, DeskStore } from "./deskStore";
-import { Erased, ErasePreview, Eraser } from "./erase";
+import { Eraser } from "./erase";
 import { toIso } from "./isoTime";
-import { haveSaved, Look, lookOf, lookUp, MessageName } from "./look";
+import { haveSaved, lookOf, lookUp, MessageName } from "./look";
 import { warnOfNewKey } from "./newKey";
-import { reopen, Reopened } from "./reopen";
-import { preview, putBack, recordAt, Restoration } from "./restore";
-import { send, SendRequest, Sent } from "./send";
+import { Sparse, SparseLook } from "./protocol";
+import { reopen } from "./reopen";
+import { preview, putBack, recordAt } from "./restore";
+import { send, SendRequest } from "./send";
 import { sendToHandler } from "./sendToHandler";
-import { sweep, SweepOptions, Swept } from "./sweep";
+import { sweep, SweepOptions } from "./sweep";
+import { Erased, ErasePreview, Reopened, Restored, RestoreOptions, RestorePreview, Sent, Swept } from "./types";
 import { doneBefore, Target, undoTarget } from "./undo";
-
-/** Described in `server/src/desk/types.ts`. */
-export interface RestoreOptions {
-	readonly id?: string;
-	readonly versionAt?: number;
-	readonly abandonTransaction?: string;
-}
 
 /** How long `close` waits for notifications to game servers that are still in flight. */
 const LAST_SECONDS = 5;
@@ -44,6 +39,12 @@ function forOutside<T>(result: Result<T>): Result<T> {
 	const message = result.error.message.split(IMPORT_ADVICE).join(OUTSIDE_ADVICE);
 	return err(new BatonError("invalid_record", message, result.error));
 }
+
+/** The methods that change no record. Only these can be called without an entry in the audit log. */
+export type ReadOnlyDesk = Pick<
+	Desk,
+	"look" | "lookAt" | "versions" | "dataAt" | "preview" | "previewErase" | "previewSweep"
+>;
 
 /**
  * The Luau side of the admin tools. Reads and changes records from outside the game, with the same protocols as a game
@@ -76,7 +77,7 @@ export class Desk {
 	 * Describes a stored record. With `savesFirst`, asks its holder to save first. With `message`, also reports whether
 	 * the record has received that message. Errors: `invalid_key`, `roblox`.
 	 */
-	public look(who: number | string, savesFirst = false, message?: MessageName): Result<Look> {
+	public look(who: number | string, savesFirst = false, message?: MessageName): Result<SparseLook> {
 		const named = this.at.keys.of(who);
 		if (!named.success) return named;
 		const fresh = savesFirst ? haveSaved(this.at, named.value) : undefined;
@@ -85,7 +86,7 @@ export class Desk {
 	}
 
 	/** Describes what a load would have found at `unixSeconds`. Errors: those of `snapshotAt`. */
-	public lookAt(who: number | string, unixSeconds: number): Result<Look> {
+	public lookAt(who: number | string, unixSeconds: number): Result<SparseLook> {
 		return this.withKey(who, (key) => {
 			const found = recordAt(this.at, key, unixSeconds);
 			if (found.success) return ok(lookOf(this.at, key, { value: found.value.record, info: found.value.info }));
@@ -130,17 +131,21 @@ export class Desk {
 	}
 
 	/** Rolls a record's data back to `unixSeconds`, and kicks an online player. Errors: see {@link putBack}. */
-	public restore(who: number | string, unixSeconds: number, options: RestoreOptions = {}): Result<Restoration> {
+	public restore(who: number | string, unixSeconds: number, options: RestoreOptions = {}): Result<Restored> {
 		return this.withTarget(who, unixSeconds, options, putBack);
 	}
 
 	/** Undoes the restore with `id`, or else the last one. Errors: `not_found`, and those of {@link putBack}. */
-	public undo(who: number | string, id?: string): Result<Restoration> {
+	public undo(who: number | string, id?: string): Result<Restored> {
 		return this.withTarget(who, undefined, { id }, putBack);
 	}
 
 	/** Previews {@link restore}, or {@link undo} if `unixSeconds` is omitted. */
-	public preview(who: number | string, unixSeconds?: number, options: RestoreOptions = {}): Result<Restoration> {
+	public preview(
+		who: number | string,
+		unixSeconds?: number,
+		options: RestoreOptions = {},
+	): Result<Sparse<RestorePreview>> {
 		return this.withTarget(who, unixSeconds, options, preview);
 	}
 
@@ -155,13 +160,18 @@ export class Desk {
 	}
 
 	/** Previews {@link erase}, except for journal copies and the purge. */
-	public previewErase(userId: number): Result<ErasePreview> {
+	public previewErase(userId: number): Result<Sparse<ErasePreview>> {
 		return this.eraser.preview(userId);
 	}
 
 	/** Removes journals and markers that are no longer needed. Errors: `unsupported`, `roblox`. */
 	public sweep(options: SweepOptions): Result<Swept> {
 		return sweep(this.at, options);
+	}
+
+	/** Counts what {@link sweep} would remove. */
+	public previewSweep(options: Omit<SweepOptions, "isDry">): Result<Swept> {
+		return sweep(this.at, { ...options, isDry: true });
 	}
 
 	/** Waits up to 5 s for pending notifications to game servers. Returns true if Roblox accepted all of them. */
@@ -188,12 +198,12 @@ export class Desk {
 		});
 	}
 
-	private withTarget(
+	private withTarget<T>(
 		who: number | string,
 		unixSeconds: number | undefined,
 		options: RestoreOptions,
-		call: typeof putBack,
-	): Result<Restoration> {
+		call: (desk: DeskStore, key: string, target: Target) => Result<T>,
+	): Result<T> {
 		return this.withKey(who, (key) => {
 			const target =
 				unixSeconds !== undefined

@@ -18,24 +18,11 @@ import {
 	TAILS_NAME,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
-import { effectsOfErasing, EscrowEffects, withSerials } from "./escrowEffects";
-import { Look, lookOf } from "./look";
+import { effectsOfErasing, withSerials } from "./escrowEffects";
+import { lookOf } from "./look";
 import { PatientStore } from "./patientStore";
-
-/** What an erasure has done. The fields are described in `server/src/desk/types.ts`. */
-export interface Erased extends EscrowEffects {
-	readonly records: ReadonlyArray<string>;
-	readonly copies: number;
-	readonly skipped: ReadonlyArray<string>;
-	readonly tailLeftOn?: string;
-	readonly purged?: unknown;
-}
-
-/** What an erasure would do. */
-export interface ErasePreview extends EscrowEffects {
-	readonly now: Look;
-	readonly records: ReadonlyArray<string>;
-}
+import { Sparse } from "./protocol";
+import { Erased, ErasePreview } from "./types";
 
 /** Erases users with the same code as `driver.erase`. Concurrent erasures share their journal listings. */
 export class Eraser {
@@ -50,7 +37,7 @@ export class Eraser {
 	}
 
 	/** Writes nothing. Yields. Errors: those of {@link erase}. */
-	public preview(userId: number): Result<ErasePreview> {
+	public preview(userId: number): Result<Sparse<ErasePreview>> {
 		const { desk } = this;
 		const { store, keys } = desk;
 		const key = keys.of(userId);
@@ -123,10 +110,10 @@ export class Eraser {
 		});
 	}
 
-	private purge(userId: number): Result<unknown> {
+	private purge(userId: number): Result<Erased["purged"]> {
 		const { platform, options } = this.desk;
 		const [isOk, answer] = pcall(() => options.purge!(userId));
-		if (isOk && answer.Success) return ok(platform.http.JSONDecode(answer.Body));
+		if (isOk && answer.Success) return ok(platform.http.JSONDecode(answer.Body) as Erased["purged"]);
 		const why = isOk ? `HTTP ${answer.StatusCode}` : tostring(answer);
 		const message = `Baton: the record of user ${userId} is erased, but the purge failed (${why}). Erase the user again to finish it`;
 		return err(new BatonError("roblox", message, { retryable: !isOk || answer.StatusCode >= 500 }));

@@ -1,22 +1,7 @@
 import { ok, recordIn, Result, ShardData, shardKey, STOCK_STORE, StoredRecord } from "../src/internal";
 import { DeskStore } from "./deskStore";
-import { OpenRequest, openRequestsIn } from "./requests";
-
-/** This type and `EscrowEffects` are described in `server/src/desk/types.ts`. */
-export interface Serials {
-	readonly stock: string;
-	readonly count: number;
-	readonly first?: number;
-	readonly last?: number;
-	readonly step?: number;
-}
-
-export interface EscrowEffects {
-	readonly droppedRequests?: ReadonlyArray<OpenRequest>;
-	readonly reopenedRequests?: ReadonlyArray<OpenRequest>;
-	readonly undoneGrants?: ReadonlyArray<string>;
-	readonly repeatedSerials?: Serials;
-}
+import { openRequestsIn } from "./requests";
+import { EscrowEffects, OpenRequest, Serials, TouchedRequest } from "./types";
 
 /** One shard of a stock. `shards` is the stock's shard count, if its first shard records that. */
 export interface Shard {
@@ -88,7 +73,7 @@ export function effectsOfErasing(records: ReadonlyArray<StoredRecord>): EscrowEf
 
 /** Adds to each request the serial number that it was granted, unless a shard cannot be read. Yields. */
 export function withSerials<E extends EscrowEffects>(desk: DeskStore, effects: E): E {
-	const withSerial = (request: OpenRequest): OpenRequest => {
+	const withSerial = (request: OpenRequest): TouchedRequest => {
 		for (const shard of $range(1, request.shards ?? 0)) {
 			const found = desk.stocks.readRetried(shardKey(request.key, shard));
 			if (!found.success) break;

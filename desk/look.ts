@@ -26,69 +26,10 @@ import {
 } from "../src/internal";
 import { DeskStore, LOCK_AGE } from "./deskStore";
 import { sentIds, waitingUpdates } from "./globalUpdates";
-import { answersIn, OpenRequest, openRequestsIn } from "./requests";
+import { SparseLook } from "./protocol";
+import { answersIn, openRequestsIn } from "./requests";
+import { Holder, Look, Unfinished, WaitingMessage } from "./types";
 import { isUnmoved } from "./unmoved";
-
-/** The holder of a record's lock. All times are Unix seconds. */
-export interface Holder {
-	readonly server: string;
-	/** When that server last wrote the record. */
-	readonly wroteAt: number;
-	/** When the lock expires. After that, its holder has probably crashed. */
-	readonly deadAt: number;
-	/** True for a short transaction lock, as opposed to a session lock. */
-	readonly isForTransaction: boolean;
-}
-
-/** A message that waits in a record. */
-export interface WaitingMessage {
-	readonly name: string;
-	readonly value?: unknown;
-	readonly sentAt: number;
-	readonly id?: string;
-	/** True if the message's transaction is unfinished, so that it may still be withdrawn. */
-	readonly isBound: boolean;
-}
-
-/** A message that waits for ProfileStore's `MessageHandler`, or among ProfileService's `GlobalUpdates`. */
-export interface HandlerMessage {
-	readonly message: unknown;
-	readonly id?: string;
-}
-
-/** A trade or transaction that is in progress on a record, or was interrupted by a crash. */
-export interface Unfinished {
-	readonly kind: "trade" | "transaction";
-	readonly id: string;
-	readonly outcome: "committed" | "aborted" | "undecided" | "unknown";
-	/** The keys of all records of a trade. */
-	readonly keys?: ReadonlyArray<string>;
-}
-
-/** What is stored under a key. */
-export interface Look {
-	readonly key: string;
-	readonly kind: "record" | "nothing" | "other";
-	/** Why the value is not a Baton record, or why its data is uncertain. */
-	readonly problem?: string;
-	/** The data that the next load finds, before the game's migrations and waiting messages. */
-	readonly data?: unknown;
-	readonly userIds?: ReadonlyArray<number>;
-	readonly writtenAt?: number;
-	readonly migrations?: ReadonlyArray<string>;
-	readonly holder?: Holder;
-	/** What came of asking the holder to save. */
-	readonly fresh?: "saved" | "silent" | "untold";
-	readonly unfinished?: Unfinished;
-	readonly waiting?: ReadonlyArray<WaitingMessage>;
-	/** Described in `server/src/desk/types.ts`, as are the rest. */
-	readonly sharing?: "shared" | "unmoved";
-	readonly forHandler?: ReadonlyArray<HandlerMessage>;
-	readonly metaTags?: object;
-	readonly requests?: ReadonlyArray<OpenRequest>;
-	readonly answers?: number;
-	readonly usedAt?: number;
-}
 
 export function holderOf(lock: StoredLock, wroteAt: number): Holder {
 	const isForTransaction = lock.Tx === true;
@@ -201,14 +142,14 @@ export function haveSaved({ store, handoff, platform, publisher }: DeskStore, ke
 }
 
 /** Reads and describes the value of `key`. Writes nothing. Yields. Errors: `roblox`. */
-export function lookUp(desk: DeskStore, key: string, message?: MessageName): Result<Look> {
+export function lookUp(desk: DeskStore, key: string, message?: MessageName): Result<SparseLook> {
 	const found = desk.store.readRetried(key);
 	if (!found.success) return found;
 	return ok({ ...lookOf(desk, key, found.value), usedAt: message && usedAtIn(found.value?.value, message) });
 }
 
 /** Describes a value that was read from `key`. Yields if it has an unfinished trade or transaction. */
-export function lookOf(desk: DeskStore, key: string, found: ReadRecord | undefined): Look {
+export function lookOf(desk: DeskStore, key: string, found: ReadRecord | undefined): SparseLook {
 	const shape = shapeOf(found?.value);
 	if (shape.kind === "nothing") {
 		const waiting = (shape.placeholder?.Inbox ?? []).map(messageOf);

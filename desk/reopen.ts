@@ -12,14 +12,8 @@ import {
 import { DeskStore } from "./deskStore";
 import { reopenedPlaceholder } from "./globalUpdates";
 import { takeOver } from "./takeOver";
+import { Reopened } from "./types";
 import { isUnmoved } from "./unmoved";
-
-/** Described in `server/src/desk/types.ts`. */
-export interface Reopened {
-	readonly key: string;
-	readonly state: "reopened" | "open" | "unshared";
-	readonly movedMessages?: number;
-}
 
 interface Decision {
 	readonly write?: StoredRecord;

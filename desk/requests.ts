@@ -1,15 +1,5 @@
 import { requestsIn, StoredRecord, timeOfRequest } from "../src/internal";
-
-/** Described in `server/src/desk/types.ts`. */
-export interface OpenRequest {
-	readonly id: string;
-	readonly name: string;
-	readonly key: string;
-	readonly madeAt: number;
-	readonly order: unknown;
-	readonly shards?: number;
-	readonly serial?: number;
-}
+import { OpenRequest } from "./types";
 
 /** The open escrow requests in stored data, the oldest first; undefined if there are none. Pure. */
 export function openRequestsIn(stored: unknown): ReadonlyArray<OpenRequest> | undefined {

@@ -9,7 +9,7 @@ import {
 	RawRecord,
 	recordIn,
 	restore,
-	Restored,
+	Restored as RestoreReport,
 	Result,
 	shapeOf,
 	Snapshot,
@@ -19,13 +19,15 @@ import {
 	withTagsOf,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
-import { effectsOf, EscrowEffects, shardOf, withSerials } from "./escrowEffects";
+import { effectsOf, shardOf, withSerials } from "./escrowEffects";
 import { handledIds } from "./globalUpdates";
 import { toIso } from "./isoTime";
-import { Look, lookOf, metaTagsOf, partsOfId } from "./look";
-import { OpenRequest, openRequestsIn } from "./requests";
+import { lookOf, metaTagsOf, partsOfId } from "./look";
+import { Sparse } from "./protocol";
+import { openRequestsIn } from "./requests";
 import { takeOver } from "./takeOver";
-import { firstResult, FirstResult, keepCopy, Target } from "./undo";
+import { Restoration, Restored, RestorePreview } from "./types";
+import { firstResult, keepCopy, Target } from "./undo";
 import { isUnmoved } from "./unmoved";
 
 /** A record as a load would have found it at a moment. Yields. Errors: `not_found`, and those of `snapshotAt`. */
@@ -36,21 +38,6 @@ export function recordAt(desk: DeskStore, key: string, unixSeconds: number, aban
 	const { name: store } = desk.store;
 	const message = `Baton: store "${store}" has no version of "${key}" at or before ${toIso(unixSeconds)}, so nothing was restored. Choose a time that baton versions lists. To reset the player instead, use baton erase`;
 	return err(new BatonError("not_found", message, { store, key }));
-}
-
-/** What a restore does. The fields are described in `server/src/desk/types.ts`. */
-export interface Restoration extends EscrowEffects {
-	readonly key: string;
-	readonly data: unknown;
-	readonly versionAt: number;
-	readonly takenBack: ReadonlyArray<string>;
-	readonly repeated: boolean;
-	readonly now?: Look;
-	readonly id?: string;
-	readonly droppedTailOf?: string;
-	readonly first?: FirstResult;
-	readonly metaTags?: object;
-	readonly requests?: ReadonlyArray<OpenRequest>;
 }
 
 /** What putting `snapshot` in place of `current` does. Pure. */
@@ -88,7 +75,7 @@ function misfit(desk: DeskStore, key: string, { record }: Snapshot, stored: unkn
 }
 
 /** What {@link putBack} would do. Writes nothing. Yields. Errors: `unsupported`, `roblox`. */
-export function preview(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Restoration> {
+export function preview(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Sparse<RestorePreview>> {
 	const found = desk.store.readRetried(key);
 	if (!found.success) return found;
 	const current = recordIn(found.value?.value);
@@ -108,7 +95,7 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
  * Restores a snapshot's data, once per `id`. Asks any holder to release the lock, which kicks its player, and takes the
  * lock after 20 s without a response. Yields. Errors: `roblox`, and those of an unfinished trade or transaction.
  */
-export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Restoration> {
+export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Restored> {
 	const time = desk.learnTime();
 	if (!time.success) return time;
 	const shard = shardOf(desk, key);
@@ -122,7 +109,7 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 		const before = recordIn(value);
 		if (before?.Lock?.Tx !== true && recordIn(change.write)?.Lock === undefined) taken = before?.Lock ?? taken;
 		if (before?.Meta.ReleasedToken === taken?.Token) taken = undefined;
-		const { restored } = change.report as { readonly restored?: Restored };
+		const { restored } = change.report as { readonly restored?: RestoreReport };
 		if (restored === undefined) return undefined;
 		const problem = misfit(desk, key, snapshot, value);
 		if (problem !== undefined) return problem;

@@ -2,6 +2,7 @@ import { BatonError, err, isShared, MAY_BE_STORED, ok, OpenMessage, Result, shap
 import { DeskStore } from "./deskStore";
 import { holderOf, usedAtIn } from "./look";
 import { refusalOfNewKey } from "./newKey";
+import { Sent } from "./types";
 
 export interface SendRequest {
 	readonly name: string;
@@ -9,17 +10,6 @@ export interface SendRequest {
 	readonly id?: string;
 	/** Whether to send to a key without a record. By default it does, unless the key looks like a mistyped user id. */
 	readonly create?: boolean;
-}
-
-/** What a send has found. The fields are described in `server/src/desk/types.ts`. */
-export interface Sent {
-	readonly key: string;
-	readonly hasRecord: boolean;
-	readonly isOnline: boolean;
-	readonly isOnOldServer?: true;
-	readonly isShared?: true;
-	readonly repeated: boolean;
-	readonly usedAt?: number;
 }
 
 /** What a send with this id finds in a stored value. Pure. */

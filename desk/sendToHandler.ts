@@ -23,7 +23,8 @@ import { DeskStore } from "./deskStore";
 import { reopenedPlaceholder, sentIds, withoutWaiting, withUpdate } from "./globalUpdates";
 import { holderOf, partsOfId } from "./look";
 import { refusalOfNewKey } from "./newKey";
-import { SendRequest, Sent } from "./send";
+import { SendRequest } from "./send";
+import { Sent } from "./types";
 
 /** ProfileStore drops the oldest message of a longer queue. */
 const MAX_UPDATES = 1000;

@@ -16,6 +16,7 @@ import {
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { PatientStore } from "./patientStore";
+import { Swept } from "./types";
 import { isCopy, isCopyKey } from "./undo";
 
 const DAY_SECONDS = 86_400;
@@ -29,19 +30,7 @@ export interface SweepOptions {
 	readonly onProgress?: (done: number, all: number) => void;
 }
 
-/**
- * The counts of a sweep or a dry run:
- *
- * - `journals`, `markers`: removed.
- * - `kept`: a player who has not returned may still need them.
- * - `young`: less than a day old.
- * - `failed`: the store did not respond.
- * - `copies`: unneeded player data removed from kept journals.
- * - `undoCopies`: removed, only with `undoDays`.
- */
-export type Swept = Record<"journals" | "markers" | "kept" | "young" | "failed" | "copies", number> & {
-	undoCopies?: number;
-};
+type Counts = Writable<Swept> & { copies: number };
 
 type Fate = "removed" | "kept" | "young" | "gone";
 
@@ -94,7 +83,7 @@ function dropCopy({ store, keys }: DeskStore, key: string, token: string, partic
  * Removes a journal once no record points at it. `Recovery` rechecks that first, and fences the records so that a
  * delayed write cannot add a pointer.
  */
-function sweepJournal(desk: DeskStore, key: string, now: number, isDry: boolean, swept: Swept): Result<Fate> {
+function sweepJournal(desk: DeskStore, key: string, now: number, isDry: boolean, swept: Counts): Result<Fate> {
 	const { store } = desk;
 	return judge(store, key, now, (journal) => {
 		if (!isAnyJournal(journal)) return ok("kept");
@@ -158,7 +147,7 @@ export function sweep(desk: DeskStore, { isDry, undoDays, onProgress }: SweepOpt
 	// Skip Baton's own keys, such as those for the probe and the clock.
 	const transactions = markers.value.filter((key) => key.sub(1, 2) !== "CK");
 	const all = journals.value.size() + transactions.size() + copies.size();
-	const swept: Swept = { journals: 0, markers: 0, kept: 0, young: 0, failed: 0, copies: 0 };
+	const swept: Counts = { journals: 0, markers: 0, kept: 0, young: 0, failed: 0, copies: 0 };
 	if (undoDays !== undefined) swept.undoCopies = 0;
 	let done = 0;
 	const count = (fate: Result<Fate>, what: "journals" | "markers" | "undoCopies"): void => {

@@ -1,6 +1,6 @@
 import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot } from "../src/internal";
 import { DeskStore } from "./deskStore";
-import { EscrowEffects } from "./escrowEffects";
+import { Restored } from "./types";
 
 /** An undo is itself a restore, whose id is this prefix plus the id of the restore that it reverts. */
 const UNDO = "undo:";
@@ -12,16 +12,12 @@ interface UndoCopy {
 	readonly Key: string;
 	readonly Id: string;
 	readonly Record: unknown;
-	/** Absent in the copies of 0.2.0. */
+	/** The restore's result. Copies written by Baton 0.2.0 do not have it. */
 	readonly Result?: FirstResult;
 }
 
 /** A restore's result, which is returned again if the restore is repeated. */
-export interface FirstResult extends EscrowEffects {
-	readonly versionAt: number;
-	readonly takenBack: ReadonlyArray<string>;
-	readonly droppedTailOf?: string;
-}
+type FirstResult = NonNullable<Restored["first"]>;
 
 /** The snapshot to restore, and the restore's idempotency key. */
 export interface Target {
@@ -44,7 +40,7 @@ export function isCopyKey(key: string): boolean {
 	return key.find(`/${KIND}${string.rep("%x", 8)}$`)[0] !== undefined;
 }
 
-/** Pure. */
+/** Whether a stored value is an undo copy. Pure. */
 export function isCopy(value: unknown): value is UndoCopy {
 	return typeIs(value, "table") && (value as Partial<UndoCopy>).Kind === KIND;
 }

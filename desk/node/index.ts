@@ -1,9 +1,9 @@
-import { isUtf8, Result } from "../../src/internal";
-import { RestoreOptions } from "../desk";
+import { isUtf8 } from "../../src/internal";
 import { decodeJson } from "../encoding/decode";
 import { encodeJson } from "../encoding/encode";
-import { OpenCloudPlace } from "../openCloud";
-import { DeskNames, openCloudDesk, OpenDesk, recordServerDesk } from "../places";
+import { openCloudDesk, OpenDesk, recordServerDesk } from "../places";
+import { Answer, Calls, Opening } from "../protocol";
+import { HANDLERS } from "./handlers";
 import { Host, HostEvent } from "./host";
 import { Answered, NodeHttp, nodePlatform } from "./platform";
 import { Threads } from "./threads";
@@ -11,32 +11,9 @@ import { Threads } from "./threads";
 /** Set by the Node side. */
 declare const __DESK_HOST: Host;
 
-/** The arguments of the `open` call. */
-interface Opening extends DeskNames {
-	/** The address of a record server. */
-	readonly url?: string;
-	readonly cloud?: OpenCloudPlace;
-}
-
 /** One call of the desk. Its body is the JSON of its arguments. */
 interface Call extends HostEvent {
-	readonly name: string;
-}
-
-/** The arguments of all calls. Each call gets only its own. */
-interface Arguments extends RestoreOptions {
-	readonly who: number | string;
-	readonly savesFirst?: boolean;
-	readonly at?: number;
-	readonly limit: number;
-	readonly message: string;
-	readonly value?: unknown;
-	readonly create?: boolean;
-	readonly to?: "driver" | "handler";
-	readonly purge?: boolean;
-	readonly isDry: boolean;
-	readonly undoDays?: number;
-	readonly perMinute?: number;
+	readonly name: keyof Calls | "open" | "close";
 }
 
 /** The longest that the VM sleeps at a stretch, in seconds. */
@@ -59,35 +36,15 @@ function begin({ url, cloud, store, scope, key, perMinute }: Opening): OpenDesk 
 	return openCloudDesk(platform, names, cloud);
 }
 
-function answer({ desk, pace }: OpenDesk, { call, name }: Call, args: Arguments): Result<unknown> {
-	const { who, savesFirst, at, limit, message, value, id, isDry, perMinute } = args;
-	const asked = id !== undefined ? { id, toHandler: args.to === "handler" } : undefined;
-	if (name === "look") return at !== undefined ? desk.lookAt(who, at) : desk.look(who, savesFirst, asked);
-	if (name === "versions") return desk.versions(who, limit);
-	if (name === "dataAt") return desk.dataAt(who, at!);
-	if (name === "send" && args.to === "handler") return desk.sendToHandler(who, message, value, id, args.create);
-	if (name === "send") return desk.send(who, message, value, id, args.create);
-	if (name === "restore") return desk.restore(who, at!, args);
-	if (name === "undo") return desk.undo(who, id);
-	if (name === "reopen") return desk.reopen(who, args.to === "handler");
-	if (name === "preview") return desk.preview(who, at, args);
-	if (name === "previewErase") return desk.previewErase(who as number);
-	if (name === "erase") return desk.erase(who as number, args.purge);
-	if (name !== "sweep") error(`the call ${name} does not exist. Reinstall @rbxts/baton-server`, 0);
-	pace.perMinute = perMinute ?? math.huge;
-	const onProgress = (done: number, all: number) => host.hostTell("progress", call!, `${done}/${all}`);
-	const swept = desk.sweep({ isDry, onProgress, undoDays: args.undoDays });
-	pace.perMinute = math.huge;
-	return swept;
-}
-
-function outcomeOf(event: Call, args: unknown): object {
-	if (event.name === "open") {
+function outcomeOf({ call, name }: Call, args: unknown): Answer<unknown> {
+	if (name === "open") {
 		open = begin(args as Opening);
 		return { value: true };
 	}
-	if (event.name === "close") return { value: open!.desk.close() };
-	const answered = answer(open!, event, args as Arguments);
+	if (name === "close") return { value: open!.desk.close() };
+	if (!(name in HANDLERS)) error(`the call ${name} does not exist. Reinstall @rbxts/baton-server`, 0);
+	const onProgress = (done: number, all: number) => host.hostTell("progress", call!, `${done}/${all}`);
+	const answered = HANDLERS[name](open!.desk, args as never, { pace: open!.pace, onProgress });
 	if (answered.success) return { value: answered.value };
 	return { error: { kind: answered.error.type, message: answered.error.message, refusal: open!.refusal() } };
 }

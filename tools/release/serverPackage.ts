@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { StepFailure } from "../lib/failure.ts";
@@ -40,4 +40,10 @@ export async function buildServerTypes(out: string): Promise<void> {
 		...["-p", fromRoot("server", "tsconfig.types.json"), ...types],
 	]);
 	if (code !== 0) throw new StepFailure("the types of the desk do not compile", output);
+	// The package does not contain desk/, so replace the references to its declarations with their text.
+	for (const name of ["types.d.ts", "protocol.d.ts"]) {
+		const path = join(out, "types", name);
+		const own = readFileSync(path, "utf8").replace(/^.* from "(\.\.\/)+desk\/.*\r?\n/gm, "");
+		writeFileSync(path, readFileSync(fromRoot("desk", name), "utf8") + own);
+	}
 }

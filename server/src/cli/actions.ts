@@ -172,7 +172,7 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 			return `was sent with ${sent!}, and now has ${wanted!}. That is not sent: put the difference into a new file`;
 		},
 		recall: ({ args, result }) =>
-			(args.to === "handler") === toHandler ? reportOf(dated(result), args.id, args.value) : undefined,
+			(args.to === "handler") === toHandler ? reportOf(dated(result as Sent), args.id, args.value) : undefined,
 	};
 }
 
@@ -208,7 +208,7 @@ function doneOf(restored: Restored): Done {
 }
 
 function recallRestore({ result }: Logged): Report {
-	return doneOf(dated(result));
+	return doneOf(dated(result as Restored));
 }
 
 export function restoring(desk: Desk, { from, abandonTransaction }: Request, [text]: Lines): Action {
@@ -320,6 +320,6 @@ export function erasing(desk: Desk, { purge, access }: Request): Action {
 			const isNothing = records.length + copies + (purged?.records ?? 0) + (purged?.versions ?? 0) === 0;
 			return { status: isNothing ? "nothing" : "done", ...erasedReport(erased) };
 		},
-		recall: ({ result }) => erasedReport(dated(result)),
+		recall: ({ result }) => erasedReport(dated(result as Erased)),
 	};
 }

@@ -11,8 +11,16 @@ import {
 	seconds,
 } from "./arguments.js";
 import { AuditLog } from "./audit.js";
-import { dated } from "./dated.js";
-import { CALLS_AT_ONCE } from "./protocol.js";
+import { dated, dateOf } from "./dated.js";
+import {
+	type ArgumentsOf,
+	CALLS_AT_ONCE,
+	type Opening,
+	type Reads,
+	type ResultOf,
+	type SparseLook,
+	type Writes,
+} from "./protocol.js";
 import { DeskThread } from "./thread.js";
 import {
 	DeskError,
@@ -39,29 +47,30 @@ export * from "./types.js";
 
 const ROBLOX = "https://apis.roblox.com";
 const SWEEP_PER_MINUTE = 150;
-const WRITES = new Set(["send", "restore", "undo", "reopen", "erase", "sweep"]);
 
 const SHARED_WARNING =
 	"The record is shared with ProfileStore, and the message waits for a DataDriver that defines it. A MessageHandler or " +
 	"GlobalUpdates never gets it. If your game uses those, send it again under the same id with --to handler (the option " +
 	"sendTo). If it has a DataDriver, --to driver hides this warning.";
 
-type Raw = Record<string, unknown>;
-
 function checkUserId(userId: number): void {
 	if (typeof idOrKey(userId) !== "number")
 		throw new DeskError("invalid_key", `${userId} is not a user id. Pass an integer`);
 }
 
-function lookOf(raw: Raw): Look {
+function lookOf(raw: SparseLook): Look {
 	const { holder, userIds = [], migrations = [], waiting = [] } = raw;
 	return dated({
 		...raw,
 		userIds,
 		migrations,
 		holder: holder && dated(holder),
-		waiting: (waiting as Array<Raw>).map(dated),
+		waiting: waiting.map(dated),
 	});
+}
+
+function previewOf<T extends { readonly now: SparseLook }>(raw: T): T & { readonly now: Look } {
+	return dated({ ...raw, now: lookOf(raw.now) });
 }
 
 /**
@@ -78,7 +87,6 @@ export class Desk {
 	private readonly isRecordServer: boolean;
 	private readonly sendTo?: Recipient;
 	private hasWarned = false;
-	private readonly audit: AuditLog;
 	private readonly limit = pLimit(CALLS_AT_ONCE);
 	/** For each `who`, a promise that settles when the last queued call ends. */
 	private readonly queues = new Map<unknown, Promise<unknown>>();
@@ -104,10 +112,17 @@ export class Desk {
 			? { url: openCloud.url ?? ROBLOX, universe: String(openCloud.universeId), secret: "OpenCloudKey" }
 			: undefined;
 		const perMinute = checkRate(options.requestsPerMinute);
-		const opening = encodeArguments({ store, scope, key, cloud, url: recordServer?.url, perMinute });
-		this.audit = new AuditLog(options);
+		const opening = encodeArguments({
+			store,
+			scope,
+			key,
+			cloud,
+			url: recordServer?.url,
+			perMinute,
+		} satisfies Opening);
+		const audit = new AuditLog(options);
 		const lacksPath = recordServer !== undefined && !/\/records\/*$/.test(recordServer.url);
-		this.startThread = () => new DeskThread({ secrets }, opening, lacksPath);
+		this.startThread = () => new DeskThread({ secrets }, opening, lacksPath, audit);
 		this.thread = this.startThread();
 	}
 
@@ -122,19 +137,19 @@ export class Desk {
 			at: at === undefined ? undefined : seconds(at),
 			id: messageId,
 			to: this.sendTo,
-		};
-		return lookOf(await this.ask("look", args));
+		} satisfies ArgumentsOf<"look">;
+		return lookOf(await this.read("look", args));
 	}
 
 	/** Lists the stored versions, the newest first: the last write of every hour, for 30 days. Writes nothing. */
 	public async versions(who: number | string, limit = 100): Promise<ReadonlyArray<Version>> {
-		const versions = await this.ask<ReadonlyArray<Raw>>("versions", { who, limit });
-		return versions.map(({ createdTime, ...rest }) => dated({ ...rest, createdAt: createdTime }));
+		const versions = await this.read("versions", { who, limit });
+		return versions.map(({ createdTime, ...rest }) => ({ ...rest, createdAt: dateOf(createdTime) }));
 	}
 
 	/** Returns the data that a load would have found at `time`. Writes nothing. */
 	public async dataAt(who: number | string, time: Date): Promise<unknown> {
-		return this.ask("dataAt", { who, at: seconds(time) });
+		return this.read("dataAt", { who, at: seconds(time) });
 	}
 
 	/**
@@ -150,21 +165,25 @@ export class Desk {
 		options: SendOptions = {},
 	): Promise<Outcome<Sent>> {
 		const { sendTo: to } = this;
-		const sent = dated<Outcome<Sent>>(
-			await this.ask("send", { who, message, value, id, create: options.create, to }),
-		);
+		const sent = dated(await this.write("send", { who, message, value, id, create: options.create, to }));
 		if (sent.isShared === true && to === undefined && !this.hasWarned) {
 			this.hasWarned = true;
 			process.emitWarning(SHARED_WARNING, "BatonWarning");
 		}
-		return sent;
+		return sent as Outcome<Sent>;
 	}
 
 	/** Rolls the data back to `time`. An online player is kicked, and can rejoin at once. */
 	public async restore(who: number | string, time: Date, options: RestoreOptions = {}): Promise<Outcome<Restored>> {
 		const { id = randomUUID(), abandonTransaction, versionAt } = options;
-		const args = { who, at: seconds(time), id, abandonTransaction, versionAt: versionAt && seconds(versionAt) };
-		return dated(await this.ask("restore", args));
+		const restored = await this.write("restore", {
+			who,
+			at: seconds(time),
+			id,
+			abandonTransaction,
+			versionAt: versionAt && seconds(versionAt),
+		});
+		return dated(restored) as Outcome<Restored>;
 	}
 
 	/** What {@link restore} would do. Writes nothing. */
@@ -173,17 +192,17 @@ export class Desk {
 		time: Date,
 		{ id, abandonTransaction }: RestoreOptions = {},
 	): Promise<RestorePreview> {
-		return this.preview("preview", { who, at: seconds(time), id, abandonTransaction });
+		return previewOf(await this.read("preview", { who, at: seconds(time), id, abandonTransaction }));
 	}
 
 	/** Undoes the desk's restore with this `id`, or else the last one. Idempotent. */
 	public async undo(who: number | string, id?: string): Promise<Restored> {
-		return dated(await this.ask("undo", { who, id }));
+		return dated(await this.write("undo", { who, id }));
 	}
 
 	/** What {@link undo} would do. Writes nothing. */
-	public previewUndo(who: number | string, id?: string): Promise<RestorePreview> {
-		return this.preview("preview", { who, id });
+	public async previewUndo(who: number | string, id?: string): Promise<RestorePreview> {
+		return previewOf(await this.read("preview", { who, id }));
 	}
 
 	/**
@@ -194,26 +213,29 @@ export class Desk {
 	 * converted, and its messages go to their handlers.
 	 */
 	public reopen(who: number | string): Promise<Reopened> {
-		return this.ask("reopen", { who, to: this.sendTo });
+		return this.write("reopen", { who, to: this.sendTo });
 	}
 
 	/** Removes a user's record and save slots, and the copies that Baton keeps of them. A user who is in the game is kicked. */
 	public async erase(userId: number, { purge, id }: EraseOptions = {}): Promise<Outcome<Erased>> {
 		checkUserId(userId);
-		return dated(await this.ask("erase", { who: userId, purge, id }));
+		return dated(await this.write("erase", { who: userId, purge, id })) as Outcome<Erased>;
 	}
 
 	/** Previews {@link erase}, except for journal copies and the purge. Writes nothing. */
 	public async previewErase(userId: number): Promise<ErasePreview> {
 		checkUserId(userId);
-		return this.preview("previewErase", { who: userId });
+		return previewOf(await this.read("previewErase", { who: userId }));
 	}
 
 	/** Removes the journals and markers of interrupted trades and transactions that are no longer needed. */
 	public async sweep(options: SweepOptions = {}): Promise<Swept> {
 		const { dryRun = false, onProgress } = options;
 		const perMinute = checkRate(options.requestsPerMinute) ?? (this.isRecordServer ? undefined : SWEEP_PER_MINUTE);
-		return this.ask("sweep", { isDry: dryRun, perMinute, undoDays: checkDays(options.undoDays) }, onProgress);
+		const undoDays = checkDays(options.undoDays);
+		return dryRun === true
+			? this.read("previewSweep", { perMinute, undoDays }, onProgress)
+			: this.write("sweep", { isDry: dryRun, perMinute, undoDays }, onProgress);
 	}
 
 	/**
@@ -221,23 +243,28 @@ export class Desk {
 	 * notified, in which case it finds the change in the record minutes later.
 	 */
 	public close(): Promise<boolean> {
-		this.closed ??= Promise.all(this.queues.values())
-			.then(() => this.thread.call<boolean>("close", "{}"))
-			.catch(() => false)
-			.finally(() => this.thread.end());
+		this.closed ??= Promise.all(this.queues.values()).then(() => this.thread.close());
 		return this.closed;
 	}
 
-	private async preview<T>(name: string, args: Raw): Promise<T> {
-		const raw = await this.ask(name, args);
-		return dated({ ...raw, now: lookOf(raw.now as Raw) });
+	private read<Name extends keyof Reads>(
+		name: Name,
+		args: ArgumentsOf<Name>,
+		onProgress?: SweepOptions["onProgress"],
+	): Promise<ResultOf<Name>> {
+		return this.enqueue(args, (thread, text) => thread.read(name, text, onProgress));
 	}
 
-	private async ask<T extends object = Raw>(
-		name: string,
-		args: Raw,
+	private write<Name extends keyof Writes>(
+		name: Name,
+		args: ArgumentsOf<Name>,
 		onProgress?: SweepOptions["onProgress"],
-	): Promise<T> {
+	): Promise<ResultOf<Name>> {
+		return this.enqueue(args, (thread, text) => thread.write(name, text, onProgress));
+	}
+
+	/** Runs `call` with the JSON of `args`, after the earlier calls for the same player. */
+	private async enqueue<T>(args: object, call: (thread: DeskThread, text: string) => Promise<T>): Promise<T> {
 		if (this.closed !== undefined) throw new DeskError("closed", "the desk is closed. Create a new Desk");
 		const who = "who" in args ? idOrKey(args.who as number | string) : undefined;
 		const text = encodeArguments({ ...args, who });
@@ -245,10 +272,7 @@ export class Desk {
 			if (!this.thread.isAlive) this.thread = this.startThread();
 			const { thread } = this;
 			await thread.opened;
-			const call = (): Promise<T> => thread.call(name, text, onProgress);
-			return WRITES.has(name) && args.isDry !== true
-				? this.audit.around(name, JSON.parse(text) as Raw, call)
-				: call();
+			return call(thread, text);
 		};
 		const answer = Promise.resolve(this.queues.get(who)).then(() => this.limit(run));
 		const ended = Promise.allSettled([answer]).then(() => {

@@ -1,3 +1,5 @@
+export type * from "../../../desk/protocol.js";
+
 /** How many calls run at a time. More would only wait longer for the rate limit, between their read and their write. */
 export const CALLS_AT_ONCE = 32;
 
@@ -7,7 +9,7 @@ export interface WorkerStart {
 	readonly secrets: Readonly<Record<string, string>>;
 }
 
-/** A call of the desk: see `desk/node/index.ts`. */
+/** A call of the desk: see `desk/protocol.d.ts`. */
 export interface ToWorker {
 	readonly call: number;
 	readonly name: string;

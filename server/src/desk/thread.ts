@@ -1,17 +1,13 @@
 import { Worker } from "node:worker_threads";
+import type { AuditLog } from "./audit.js";
 import { printable } from "./escape.js";
-import type { FromWorker, ToWorker, WorkerStart } from "./protocol.js";
+import type { Answer, FromWorker, Reads, ResultOf, ToWorker, WorkerStart, Writes } from "./protocol.js";
 import { DeskError, type SweepOptions } from "./types.js";
 
 interface Pending {
 	readonly resolve: (text: string) => void;
 	readonly reject: (error: Error) => void;
 	readonly onProgress?: SweepOptions["onProgress"];
-}
-
-interface Answer<T> {
-	readonly value: T;
-	readonly error?: { readonly kind: string; readonly message: string; readonly refusal?: string };
 }
 
 /** The library's advice is for a game's `httpBackend`, whose options a desk does not have. */
@@ -48,6 +44,7 @@ export class DeskThread {
 		start: WorkerStart,
 		opening: string,
 		private readonly lacksPath: boolean,
+		private readonly audit: AuditLog,
 	) {
 		this.worker = new Worker(new URL("./worker.js", import.meta.url), {
 			workerData: start,
@@ -61,8 +58,37 @@ export class DeskThread {
 		this.opened.catch(() => {});
 	}
 
-	/** Makes a call of `desk/node/index.ts`. `args` is JSON. */
-	public async call<T>(name: string, args: string, onProgress?: Pending["onProgress"]): Promise<T> {
+	/** Makes a call that changes no record. `args` is JSON. */
+	public read<Name extends keyof Reads>(
+		name: Name,
+		args: string,
+		onProgress?: Pending["onProgress"],
+	): Promise<ResultOf<Name>> {
+		return this.call(name, args, onProgress);
+	}
+
+	/** Makes a call that may change records, and records it in the audit log. `args` is JSON. */
+	public write<Name extends keyof Writes>(
+		name: Name,
+		args: string,
+		onProgress?: Pending["onProgress"],
+	): Promise<ResultOf<Name>> {
+		return this.audit.around(name, JSON.parse(args) as object, () => this.call(name, args, onProgress));
+	}
+
+	/** Waits for notifications, and stops the thread. Returns false if a game server could not be notified. */
+	public close(): Promise<boolean> {
+		return this.call<boolean>("close", "{}")
+			.catch(() => false)
+			.finally(() => this.end());
+	}
+
+	public async end(): Promise<void> {
+		await this.worker.terminate();
+	}
+
+	/** Private, so that no write can bypass the audit log. */
+	private async call<T>(name: string, args: string, onProgress?: Pending["onProgress"]): Promise<T> {
 		if (!this.isAlive)
 			throw new DeskError(
 				"closed",
@@ -89,10 +115,6 @@ export class DeskThread {
 		const words = wordsOf(answer.error.message, answer.error.refusal);
 		const isWrongPath = this.lacksPath && words.includes("HTTP 404");
 		throw new DeskError(answer.error.kind, isWrongPath ? `${words.replace(/\.$/, "")}. ${CHECK_ADDRESS}` : words);
-	}
-
-	public async end(): Promise<void> {
-		await this.worker.terminate();
 	}
 
 	private hear({ what, call, text }: FromWorker): void {

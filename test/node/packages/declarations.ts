@@ -51,5 +51,10 @@ export function declarationsOf(tsconfig: string, rootDir: string, entry: string)
 			ts.formatDiagnostics(diagnostics, ts.createCompilerHost({})),
 		);
 	}
+	// TypeScript does not emit hand-written declarations, which the emitted ones may import.
+	for (const { fileName, isDeclarationFile, text } of program.getSourceFiles()) {
+		if (isDeclarationFile && fileName.startsWith(top) && !fileName.includes("/node_modules/"))
+			files.set(outDir + fileName.slice(top.length), text);
+	}
 	return { entry: `${outDir}/${entry.replace(/\.ts$/, ".d.ts")}`, files, options };
 }
