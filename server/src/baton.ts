@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { createInterface } from "node:readline/promises";
 import { readRequest, type Request, USAGE } from "./cli/access.js";
-import { begin } from "./cli/commands.js";
+import { begin, commandOf } from "./cli/commands.js";
 import { readEnvFile } from "./envFile.js";
 import { type Lines, print } from "./cli/terminal.js";
 import { Desk, DeskError } from "./desk/index.js";
@@ -52,12 +52,13 @@ async function main(): Promise<void> {
 	const desk = new Desk(request.access);
 	let hasWritten = false;
 	try {
+		const command = commandOf(request);
 		const silence = setTimeout(() => {
 			// Sweeps and bulk runs show a progress bar instead.
-			if (request.words[0] !== "sweep" && request.from === undefined)
+			if (command.showsProgress !== true && request.from === undefined)
 				process.stderr.write("No response yet. Retrying.\n");
 		}, SILENCE);
-		const begun = await begin(desk, request).finally(() => {
+		const begun = await begin(command, desk, request).finally(() => {
 			clearTimeout(silence);
 		});
 		if ("run" in begun && !(await isWanted(request, begun.lines))) {

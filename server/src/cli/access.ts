@@ -2,16 +2,12 @@ import { parseArgs } from "node:util";
 import { checkRecipient } from "../desk/arguments.js";
 import type { DeskOptions } from "../desk/types.js";
 import { UsageError } from "../input.js";
+import { COMMANDS, flagsOf, usageOf } from "./commands.js";
 import { nameOf } from "./layout.js";
 
-export const USAGE = `baton look <user id or key>                    shows the data; --fresh: has its server save first; --at <time>: an old version
-baton versions <user id or key>                lists the saved versions (--limit 20)
-baton send <user id or key> <message> [value]  sends one of the game's messages; the value is JSON, or coins=500 item=sword
-baton restore <user id or key> <time>          rolls the data back to 2h, 3d, or 2026-12-17T18:00Z
-baton undo <user id or key>                    undoes the last restore, or the one with --id
-baton reopen <user id or key>                  lets ProfileStore load a record blocked by a trade, or with --to handler by a message
-baton erase <user id>                          deletes a user's data; --purge: also its versions on the record server
-baton sweep                                    removes the journals of interrupted trades that are no longer needed
+const SUMMARIES = COMMANDS.map((command) => `${usageOf(command).padEnd(45)}  ${command.summary}`);
+
+export const USAGE = `${SUMMARIES.join("\n")}
 
   --from <file>         a CSV file of players instead of one user (up to 10 MB and 100,000 rows); safe to run again
   --column <heading>    the column with the user ids (user id, id, user, player or key)
@@ -67,19 +63,34 @@ export interface Request {
 	readonly abandonTransaction?: string;
 }
 
-/** Flags that another command would silently ignore. */
-const ONLY_FOR: Readonly<Record<string, ReadonlyArray<string>>> = {
-	at: ["look"],
-	from: ["send", "restore", "undo", "reopen", "erase"],
-	create: ["send"],
-	to: ["send", "reopen"],
-	"value-column": ["send"],
-	"field-column": ["send"],
-	"as-text": ["send"],
-	"undo-days": ["sweep"],
-	purge: ["erase"],
-	"abandon-transaction": ["restore"],
-};
+const FLAGS = {
+	help: { type: "boolean", default: false },
+	yes: { type: "boolean", default: false },
+	json: { type: "boolean", default: false },
+	fresh: { type: "boolean", default: false },
+	store: { type: "string" },
+	scope: { type: "string" },
+	key: { type: "string" },
+	id: { type: "string" },
+	limit: { type: "string", default: "20" },
+	"per-minute": { type: "string" },
+	column: { type: "string" },
+	out: { type: "string" },
+	"audit-log": { type: "string" },
+	version: { type: "boolean" },
+	at: { type: "string" },
+	from: { type: "string" },
+	create: { type: "boolean" },
+	to: { type: "string" },
+	"value-column": { type: "string" },
+	"field-column": { type: "string", multiple: true },
+	"as-text": { type: "string", multiple: true },
+	"undo-days": { type: "string" },
+	purge: { type: "boolean" },
+	"abandon-transaction": { type: "string" },
+} as const;
+
+export type Flag = keyof typeof FLAGS;
 
 /** Hides a negative number from `parseArgs`, which takes it for an option. No argument can have this character. */
 const MASK = "\0";
@@ -134,32 +145,7 @@ export function readRequest(
 		parsed = parseArgs({
 			args: args.map((arg) => (/^-\d/.test(arg) ? MASK + arg : arg)),
 			allowPositionals: true,
-			options: {
-				help: { type: "boolean", default: false },
-				yes: { type: "boolean", default: false },
-				json: { type: "boolean", default: false },
-				fresh: { type: "boolean", default: false },
-				store: { type: "string" },
-				scope: { type: "string" },
-				key: { type: "string" },
-				id: { type: "string" },
-				limit: { type: "string", default: "20" },
-				"per-minute": { type: "string" },
-				at: { type: "string" },
-				from: { type: "string" },
-				column: { type: "string" },
-				"value-column": { type: "string" },
-				"field-column": { type: "string", multiple: true },
-				"as-text": { type: "string", multiple: true },
-				"undo-days": { type: "string" },
-				to: { type: "string" },
-				out: { type: "string" },
-				"audit-log": { type: "string" },
-				"abandon-transaction": { type: "string" },
-				create: { type: "boolean" },
-				purge: { type: "boolean" },
-				version: { type: "boolean" },
-			},
+			options: FLAGS,
 		});
 	} catch (error) {
 		const problem = (error as Error).message
@@ -172,8 +158,9 @@ export function readRequest(
 	) as typeof parsed;
 	if (values.version) return "version";
 	if (values.help || positionals.length === 0) return "help";
-	for (const [flag, commands] of Object.entries(ONLY_FOR)) {
-		if (flag in values && !commands.includes(positionals[0]!))
+	for (const flag of Object.keys(FLAGS) as Array<Flag>) {
+		const commands = COMMANDS.filter((command) => flagsOf(command).includes(flag)).map(({ name }) => name);
+		if (flag in values && commands.length > 0 && !commands.includes(positionals[0]!))
 			throw new UsageError(`--${flag} works only with ${commands.join(", ")}. Remove it`);
 	}
 	const env = readEnv();

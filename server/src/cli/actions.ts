@@ -59,6 +59,14 @@ export interface Done extends Report {
 export interface Action {
 	/** Describes the write. A bulk run's default id is a hash of this text, so equal titles must mean equal writes. */
 	title(whom: string): string;
+	/** What the id identifies in the record. Omitted if the record does not store it. */
+	readonly idNames?: "this write" | "an earlier write";
+	/** Whether a bulk run's default id also depends on its players. */
+	readonly isIdPerList?: boolean;
+	/** Whether `baton undo` reverts the write. */
+	readonly isUndoable?: boolean;
+	/** How many rows a bulk preview reads. Default: all. */
+	readonly previewedRows?: number;
 	/** The headings of the CSV columns with per-player values. */
 	readonly columns?: Lines;
 	/** The note for a row that the audit log lists as done, but the record does not. */
@@ -71,6 +79,9 @@ export interface Action {
 	/** Describes how the row differs from what the earlier run did, if it does. */
 	changeSince?(logged: Logged, target: Target): string | undefined;
 }
+
+/** The number of rows that a send's preview reads. Reading all would double the run's time on Open Cloud. */
+const SAMPLED_SENDS = 50;
 
 const IN_GAME = "in the game, and will be kicked";
 const DONE_BEFORE = { lines: ["That was done before, so nothing changes."], notes: [], isRepeated: true } as const;
@@ -138,6 +149,8 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	});
 	return {
 		title: (whom) => `Sends ${message!}${valueWords} to ${whom}`,
+		idNames: "this write",
+		previewedRows: SAMPLED_SENDS,
 		columns,
 		againNote: FORGOTTEN,
 		preview: async (target, messageId) => {
@@ -220,6 +233,8 @@ export function restoring(desk: Desk, { from, abandonTransaction }: Request, [te
 	}
 	return {
 		title: (whom) => `Puts ${whom} back to the last version up to ${time.toISOString()}`,
+		idNames: "this write",
+		isUndoable: true,
 		againNote: FORGOTTEN,
 		recall: recallRestore,
 		changeSince: ({ args }) => {
@@ -239,6 +254,7 @@ export function undoing(desk: Desk, { from, id }: Request): Action {
 		throw new UsageError("undo --from needs the --id that the restore printed");
 	return {
 		title: (whom) => `Undoes ${id === undefined ? "the last" : "a"} restore of ${whom}`,
+		idNames: "an earlier write",
 		againNote: FORGOTTEN,
 		recall: recallRestore,
 		preview: async ({ who }) => previewOf(await desk.previewUndo(who, id)),
@@ -299,6 +315,8 @@ export function erasing(desk: Desk, { purge, access }: Request): Action {
 	return {
 		title: (whom) =>
 			`Removes ${whom}, with save slots and copies${purge ? ", and for good from all stores and versions" : ""}`,
+		// A user may ask to be erased again, in a later list.
+		isIdPerList: true,
 		againNote: "erased before, and stored again by a backup or by new play",
 		preview: async ({ who }) => {
 			if (typeof who !== "number") throw new UsageError(`baton erase needs a user id, not "${who}"`);

@@ -14,8 +14,6 @@ import { type Player, readPlayers } from "./players.js";
 import { type Lines, oneLine, type Plan, type Report, shortened, showProgress } from "./terminal.js";
 import { counted, effectNotes, effectWords } from "./words.js";
 
-/** The number of rows that a send's preview reads. Reading all would double the run's time on Open Cloud. */
-const SAMPLED_SENDS = 50;
 /** Rows that the preview shows, and the characters of each. */
 const SHOWN_ROWS = 10;
 const SHOWN_LENGTH = 200;
@@ -108,7 +106,7 @@ function previewWords(rows: ReadonlyArray<Row>): Lines {
 	];
 }
 
-function reportOf(rows: ReadonlyArray<Row>, id: string, { out, words }: Request): Report {
+function reportOf(action: Action, rows: ReadonlyArray<Row>, id: string, { out }: Request): Report {
 	const results = rows.map(({ row, who, result }) => ({
 		...result!.value,
 		row,
@@ -144,19 +142,16 @@ function reportOf(rows: ReadonlyArray<Row>, id: string, { out, words }: Request)
 	const touched = rows.flatMap(({ result }) => effectNotes(result!.value ?? {}));
 	if (touched.length > 0) lines.push(`${tallyWords(tally(touched))} The detail of each row names them.`);
 	if ("failed" in counts) lines.push("The same command retries the failed rows, and applies no row twice.");
-	if ("repeated" in counts && (words[0] === "send" || words[0] === "restore")) lines.push(AGAIN);
-	if (words[0] === "restore")
+	if ("repeated" in counts && action.idNames === "this write") lines.push(AGAIN);
+	if (action.isUndoable === true)
 		lines.push(`To undo this: baton undo --from <the same file> --id ${JSON.stringify(id)}`);
 	return { value: { id, counts, rows: results }, lines, hasFailed: "failed" in counts };
 }
 
-/**
- * Derives a run's default id from its command, so that a rerun is recognized even after the file was corrected. An
- * erasure's id also depends on its users, since a user may ask to be erased again.
- */
+/** Derives a run's default id from its command, so that a rerun is recognized even after the file was corrected. */
 function idOf(name: string, action: Action, players: ReadonlyArray<Player>): string {
 	const whom =
-		name === "erase"
+		action.isIdPerList === true
 			? players
 					.map(({ who }) => who)
 					.sort()
@@ -230,7 +225,8 @@ export async function planBulk(action: Action, request: Request, from: string): 
 		const done = logged.get(player.who);
 		return { ...player, logged: done, earlier: repeatedResult(action, done) };
 	});
-	const previewed = rows.filter(({ earlier }, at) => name !== "send" || at < SAMPLED_SENDS || earlier !== undefined);
+	const { previewedRows = Infinity } = action;
+	const previewed = rows.filter(({ earlier }, at) => at < previewedRows || earlier !== undefined);
 	await eachOpen(previewed, (row) => previewRow(action, row, id));
 	const whom = `${counted(firstRows.size, "player")} of ${from}${column === undefined ? "" : `, column "${column}"`} (${placeOf(access)})`;
 	return {
@@ -239,7 +235,7 @@ export async function planBulk(action: Action, request: Request, from: string): 
 			// Fails now, and not after the writes, if a spreadsheet has the file open.
 			if (out !== undefined) appendFileSync(out, "");
 			await eachOpen(rows, (row) => runRow(action, row, id));
-			return reportOf(rows, id, request);
+			return reportOf(action, rows, id, request);
 		},
 	};
 }

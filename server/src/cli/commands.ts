@@ -2,21 +2,135 @@ import { randomUUID } from "node:crypto";
 import { idOrKey } from "../desk/arguments.js";
 import { placeOf } from "../desk/audit.js";
 import { type Desk, DeskError } from "../desk/index.js";
+import type { Writes } from "../desk/protocol.js";
 import { UsageError } from "../input.js";
-import { type Request, USAGE } from "./access.js";
+import type { Flag, Request } from "./access.js";
 import { type Action, erasing, reopening, restoring, sending, undoing } from "./actions.js";
 import { planBulk } from "./bulk.js";
 import { type Lines, type Plan, type Report, showProgress } from "./terminal.js";
 import { readTime } from "./values.js";
 import { effectWords, lookWords, sweptWords, versionWords } from "./words.js";
 
-/** Returns a command's arguments. Throws unless there are `least` to `most`. `--from` replaces the first. */
-function wordsOf({ words: [name, ...given], from }: Request, least: number, most = least): Lines {
-	const rest = from === undefined ? given : [from, ...given];
-	if (rest.length >= least && rest.length <= most) return rest;
-	const usage = USAGE.split("\n")
-		.find((line) => line.startsWith(`baton ${name} `))!
-		.split(/ {2,}/)[0]!;
+interface Description {
+	readonly name: string;
+	/** The required arguments, as the help shows them. */
+	readonly parameters: Lines;
+	/** If set, any number of arguments may follow. The help shows them as this text. */
+	readonly rest?: string;
+	readonly summary: string;
+	/** A flag that is listed here is rejected by all commands that do not list it. */
+	readonly flags?: ReadonlyArray<Flag>;
+	readonly showsProgress?: boolean;
+}
+
+/** A write for the player in the first argument, or for each row of `--from`. */
+interface PlayerCommand extends Description {
+	/** Also the name of its call, by which a bulk run finds earlier runs in the audit log. */
+	readonly name: keyof Writes;
+	/** `words` are the arguments after the player. */
+	readonly action: (desk: Desk, request: Request, words: Lines) => Action;
+}
+
+interface PlainCommand extends Description {
+	readonly begin: (desk: Desk, request: Request, words: Lines) => Promise<Report | Plan>;
+}
+
+type Command = PlayerCommand | PlainCommand;
+
+const WHO = "<user id or key>";
+
+/** All commands, in the order of the help. None has to ask for auditing, because `Desk` logs every write. */
+export const COMMANDS: ReadonlyArray<Command> = [
+	{
+		name: "look",
+		parameters: [WHO],
+		summary: "shows the data; --fresh: has its server save first; --at <time>: an old version",
+		flags: ["at"],
+		begin: async (desk, request, [who]) => {
+			const at = request.at === undefined ? undefined : readTime(request.at);
+			const value = await desk.look(who!, { savesFirst: request.isFresh, at });
+			return {
+				value,
+				lines: [...(value.kind === "nothing" ? [placeOf(request.access)] : []), ...lookWords(value, at)],
+			};
+		},
+	},
+	{
+		name: "versions",
+		parameters: [WHO],
+		summary: "lists the saved versions (--limit 20)",
+		begin: async (desk, { limit }, [who]) => {
+			const value = await desk.versions(who!, limit);
+			return { value, lines: versionWords(value) };
+		},
+	},
+	{
+		name: "send",
+		parameters: [WHO, "<message>"],
+		rest: "[value]",
+		summary: "sends one of the game's messages; the value is JSON, or coins=500 item=sword",
+		flags: ["create", "to", "value-column", "field-column", "as-text"],
+		action: sending,
+	},
+	{
+		name: "restore",
+		parameters: [WHO, "<time>"],
+		summary: "rolls the data back to 2h, 3d, or 2026-12-17T18:00Z",
+		flags: ["abandon-transaction"],
+		action: restoring,
+	},
+	{
+		name: "undo",
+		parameters: [WHO],
+		summary: "undoes the last restore, or the one with --id",
+		action: undoing,
+	},
+	{
+		name: "reopen",
+		parameters: [WHO],
+		summary: "lets ProfileStore load a record blocked by a trade, or with --to handler by a message",
+		flags: ["to"],
+		action: reopening,
+	},
+	{
+		name: "erase",
+		parameters: ["<user id>"],
+		summary: "deletes a user's data; --purge: also its versions on the record server",
+		flags: ["purge"],
+		action: erasing,
+	},
+	{
+		name: "sweep",
+		parameters: [],
+		summary: "removes the journals of interrupted trades that are no longer needed",
+		flags: ["undo-days"],
+		showsProgress: true,
+		begin: planSweep,
+	},
+];
+
+export function usageOf({ name, parameters, rest }: Command): string {
+	return ["baton", name, ...parameters, ...(rest === undefined ? [] : [rest])].join(" ");
+}
+
+export function flagsOf(command: Command): ReadonlyArray<Flag> {
+	const { flags = [] } = command;
+	return "action" in command ? ["from", ...flags] : flags;
+}
+
+/** Throws a `UsageError` if the command does not exist. */
+export function commandOf({ words: [name] }: Request): Command {
+	const command = COMMANDS.find((each) => each.name === name);
+	if (command !== undefined) return command;
+	throw new UsageError(`there is no command "${name!}". Run "npx baton --help" to list the commands`);
+}
+
+/** Returns a command's arguments, and throws if their number is wrong. `--from` replaces the first. */
+function wordsOf(command: Command, { words: [, ...given], from }: Request): Lines {
+	const words = from === undefined ? given : [from, ...given];
+	const extra = words.length - command.parameters.length;
+	if (extra === 0 || (extra > 0 && command.rest !== undefined)) return words;
+	const usage = usageOf(command);
 	throw new UsageError(
 		`wrong number of arguments. Usage: ${from === undefined ? usage : usage.replace(/<.*?>/, "--from <file>")}`,
 	);
@@ -24,13 +138,11 @@ function wordsOf({ words: [name, ...given], from }: Request, least: number, most
 
 async function plan(action: Action, request: Request): Promise<Plan> {
 	if (request.from !== undefined) return planBulk(action, request, request.from);
-	const [name, first] = request.words;
-	const who = idOrKey(first!);
+	const who = idOrKey(request.words[1]!);
 	// Always use an id, so that a write with an unknown outcome can be retried safely.
-	const id = request.id ?? (name === "send" || name === "restore" ? randomUUID() : undefined);
+	const id = request.id ?? (action.idNames === "this write" ? randomUUID() : undefined);
 	const { key, lines, versionAt, effects = {} } = await action.preview({ who }, id);
-	// For a single erasure or reopening, the id only names the entry of the audit log.
-	const isOnce = request.id !== undefined && name !== "erase" && name !== "reopen";
+	const isOnce = request.id !== undefined && action.idNames !== undefined;
 	const once = isOnce ? `, which counts once as "${request.id}"` : "";
 	return {
 		lines: [`${action.title(`${key} (${placeOf(request.access)})`)}${once}.`, ...lines, ...effectWords(effects)],
@@ -57,36 +169,9 @@ async function planSweep(desk: Desk, { access, undoDays }: Request): Promise<Rep
 }
 
 /** Runs a read-only command and returns its report. For a write, returns a plan to confirm. */
-export async function begin(desk: Desk, request: Request): Promise<Report | Plan> {
-	const name = request.words[0]!;
-	switch (name) {
-		case "look": {
-			const at = request.at === undefined ? undefined : readTime(request.at);
-			const value = await desk.look(wordsOf(request, 1)[0]!, { savesFirst: request.isFresh, at });
-			return {
-				value,
-				lines: [...(value.kind === "nothing" ? [placeOf(request.access)] : []), ...lookWords(value, at)],
-			};
-		}
-		case "versions": {
-			const value = await desk.versions(wordsOf(request, 1)[0]!, request.limit);
-			return { value, lines: versionWords(value) };
-		}
-		case "send":
-			return plan(sending(desk, request, wordsOf(request, 2, Infinity).slice(1)), request);
-		case "restore":
-			return plan(restoring(desk, request, wordsOf(request, 2).slice(1)), request);
-		case "undo":
-		case "erase":
-			wordsOf(request, 1);
-			return plan((name === "undo" ? undoing : erasing)(desk, request), request);
-		case "reopen":
-			wordsOf(request, 1);
-			return plan(reopening(desk, request), request);
-		case "sweep":
-			wordsOf(request, 0);
-			return planSweep(desk, request);
-		default:
-			throw new UsageError(`there is no command "${name}". Run "npx baton --help" to list the commands`);
-	}
+export async function begin(command: Command, desk: Desk, request: Request): Promise<Report | Plan> {
+	const words = wordsOf(command, request);
+	return "action" in command
+		? plan(command.action(desk, request, words.slice(1)), request)
+		: command.begin(desk, request, words);
 }
