@@ -101,6 +101,7 @@ void test("the picture promises the seconds that the search checks, and shows no
 void test("the guides install the tarballs that the release command builds", () => {
 	const { version } = JSON.parse(read("package.json")) as { version: string };
 	assert.ok(read("README.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
+	assert.ok(read("CONTRIBUTING.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("docs/getting-started.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("docs/outside.md").includes(`build/release/rbxts-baton-server-${version}.tgz`));
 	assert.ok(read("docs/testing.md").includes(`/build/release/rbxts-baton-kit-${version}.tgz`));

@@ -41,7 +41,7 @@ function exists(file: string, section?: string): boolean {
 }
 
 void test("every link leads to a page, and to a heading of that page", () => {
-	const dead = pages().flatMap((page) =>
+	const dead = [...pages(), "CONTRIBUTING.md"].flatMap((page) =>
 		[...withoutBlocks(page).matchAll(/\]\(([\w./-]*)(?:#([\w-]+))?\)/g)]
 			.filter(([, name, section]) => !exists(name === "" ? page : posix.join(page, "..", name!), section))
 			.map(([link]) => `${page}: ${link}`),
@@ -219,4 +219,15 @@ void test("llms.txt links to plain Markdown below the site's URL", (context) => 
 	assert.match(index, /^# Baton\n\n> Player data\n\n## Guide\n\n- \[Start\]\S+: 1\. Install; /);
 	assert.deepEqual(index.match(/(?<=\(\/baton\/)[^)]+/g), files);
 	for (const file of files) assert.equal(readFileSync(join(outDir, file), "utf8"), read(`docs/${file}`));
+});
+
+void test("the files and folders that the maintainers' pages name exist", () => {
+	const PATH = /(?<=`)(src|test|tools|kit|desk|server|scenarios|playground)\/[\w./-]+(?=`)/g;
+	const named = ["CONTRIBUTING.md", ...pages().filter((page) => !forUsers.includes(page))].flatMap(
+		(page) => read(page).match(PATH) ?? [],
+	);
+	assert.deepEqual(
+		named.filter((path) => !existsSync(fromRoot(path)) && !existsSync(fromRoot(`${path}.ts`))),
+		[],
+	);
 });
