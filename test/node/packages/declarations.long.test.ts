@@ -52,7 +52,7 @@ const PACKAGES = [
 		name: "baton-server",
 		tsconfig: "server/tsconfig.types.json",
 		entry: "server/src/desk/index.ts",
-		sources: ["server"],
+		sources: ["server", "desk"],
 		since: 1,
 	},
 ];
