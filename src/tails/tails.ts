@@ -169,6 +169,7 @@ export class Tails {
 		this.conclude(outcome);
 		if (!this.isStopped && !writer.primary.hasOlderCopy) {
 			const [isRefreshed, problem] = pcall(() => writer.refresh(round, outcome));
+			if (!isRefreshed && isBroken(problem)) reportBug(this.platform, problem);
 			if (!isRefreshed) coverage.report("error", tostring(problem));
 		}
 		this.phase = "idle";
