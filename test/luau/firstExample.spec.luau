@@ -1,4 +1,4 @@
--- Plays the example of release 0c1bb75 (tools/compat/examples.ts).
+-- Plays the example of release 0c1bb75 (releasedExamples.long.test.ts).
 local Kit = require("@baton-kit")
 
 return function()

@@ -8,7 +8,7 @@ import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
 /** The example game's place: the one for a run on real Roblox. */
-export const EXAMPLE_PLACE = fromRoot("build", "example.rbxlx");
+const EXAMPLE_PLACE = fromRoot("build", "example.rbxlx");
 
 /** Builds {@link EXAMPLE_PLACE}. */
 export async function makeExamplePlace(): Promise<string> {

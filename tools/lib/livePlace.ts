@@ -5,7 +5,7 @@ import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
 /** The place that checks Baton on the real services from one Studio session. */
-export const LIVE_PLACE = fromRoot("build", "live-check.rbxlx");
+const LIVE_PLACE = fromRoot("build", "live-check.rbxlx");
 
 /** Builds {@link LIVE_PLACE} of what is compiled, with the model that a release ships. */
 async function buildLivePlace(): Promise<void> {

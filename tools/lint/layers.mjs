@@ -33,7 +33,7 @@ export const LAYERS = [
 export function importsOf(layer, paths) {
 	const above = LAYERS.slice(LAYERS.indexOf(layer) + 1);
 	if (above.length === 0) return { paths };
-	const message = `src/${layer}/ comes before this folder (tools/lint/layers.mjs): what both need belongs into the lower one.`;
+	const message = `src/${layer}/ comes before this folder (tools/lint/layers.mjs): what both need belongs in the lower one.`;
 	return { paths, patterns: [{ regex: `^(\\.\\./)+(${above.join("|")})/`, message }] };
 }
 
@@ -59,12 +59,12 @@ export const BOUNDARIES = [
 	{
 		files: ["{bench,scenarios,playground}/**/*.{ts,tsx}"],
 		regex: "^(\\.\\./)+(test|tools)/",
-		message: "Tests and tools use this folder, not the other way round: what both need belongs into scenarios/.",
+		message: "Tests and tools use this folder, not the other way round: what both need belongs in scenarios/.",
 	},
 	{
 		files: ["tools/**/*.ts"],
 		regex: "^(\\.\\./){2,}(test|playground)/",
 		message:
-			"A tool runs the tests and builds the page, and imports neither: what both need belongs into scenarios/.",
+			"A tool runs the tests and builds the page, and imports neither: what both need belongs in scenarios/.",
 	},
 ];

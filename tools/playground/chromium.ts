@@ -29,7 +29,7 @@ function usualPlaces(): Array<string> {
 }
 
 /** The Chromium of this machine: the one of CHROMIUM_PATH, or one in the usual places. Throws with how to get one. */
-export function findChromium(): string {
+function findChromium(): string {
 	const named = process.env.CHROMIUM_PATH;
 	if (named !== undefined && named !== "") {
 		if (!existsSync(named)) throw new StepFailure(`CHROMIUM_PATH names ${named}, which is not there.\n${HELP}`);

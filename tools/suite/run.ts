@@ -52,19 +52,20 @@ async function runScope(tally: Tally, scope: Scope, selection: Selection): Promi
 	const rest = scope === "rest" ? { leavesOut: "rest", deferred: readDeferred() } : {};
 	const files = nodeFilesOf(scope);
 	const options = { listsTests: selection.tellsTimes };
-	// Both builds finish first, so that no integration test compiles the place while the specs read it.
-	const runOnBuilds = async (): Promise<void> => {
-		const [place] = await Promise.all([
-			scope === "short" ? makeTestPlace() : makePlaceWithReleases().then((built) => built.place),
-			step("compile the package", compilePackage),
-		]);
-		await Promise.all([
-			tally.guard("specs", () => runSpecsOf(tally, scope, place, { ...selection, ...rest })),
-			runNodeTests(tally, files.filter(usesBuilds), options),
-		]);
-	};
+	const placeReady = tally.guard("test place", async () =>
+		scope === "short" ? makeTestPlace() : (await makePlaceWithReleases()).place,
+	);
+	const specs = tally.guard("specs", async () => {
+		const place = await placeReady;
+		if (place !== undefined) await runSpecsOf(tally, scope, place, { ...selection, ...rest });
+	});
+	const integration = tally.guard("integration tests", async () => {
+		await step("compile the package", compilePackage);
+		// Wait for the place, or the first test would start a second compiler on the same folder.
+		if ((await placeReady) !== undefined) await runNodeTests(tally, files.filter(usesBuilds), options);
+	});
 	const independent = files.filter((file) => !usesBuilds(file));
-	await Promise.all([tally.guard("builds", runOnBuilds), runNodeTests(tally, independent, options)]);
+	await Promise.all([specs, integration, runNodeTests(tally, independent, options)]);
 }
 
 /** Runs the tests of a scope. If `args` has words, runs instead all tests of the files whose path contains every word. */

@@ -18,7 +18,7 @@ const env = { ...process.env, NODE_TEST_CONTEXT: undefined, CI: "true" };
 function runSource(source: string, title?: string): Promise<Finished> {
 	const folder = tempFolder();
 	const [file, main] = [join(folder, "a.test.mjs"), join(folder, "main.mjs")];
-	writeFileSync(file, `import { after, afterEach, test } from "node:test";\n${source}`);
+	writeFileSync(file, `import { after, afterEach, describe, test } from "node:test";\n${source}`);
 	writeFileSync(
 		main,
 		`import { runTestFile } from ${urlOf("tools/suite/run.ts")};\nawait runTestFile(...process.argv.slice(2));`,
@@ -30,6 +30,16 @@ const PASSES = 'test("a (b)", () => {});';
 
 for (const [what, source, expected] of [
 	["throws while it loads", 'throw new Error("no " + "build");', /no build/],
+	[
+		"exits during a test",
+		`${PASSES} test("c", () => new Promise(() => setTimeout(process.exit, 0, 0)));`,
+		/ended before it finished|no test ran/,
+	],
+	[
+		"throws after its tests",
+		'test("a", () => { setTimeout(() => { throw new Error("too " + "late"); }); });',
+		/too late/,
+	],
 	["has no test", "", /no test ran/],
 	["fails after each test", `afterEach(() => { throw new Error("in a " + "hook"); }); ${PASSES}`, /in a hook/],
 	["fails after all tests", `after(() => { throw new Error("in a " + "hook"); }); ${PASSES}`, /in a hook/],
@@ -47,6 +57,11 @@ for (const [what, source, expected] of [
 		assert.match(output, expected);
 	});
 }
+
+test("a skipped suite and a test to do count as skipped", async () => {
+	const { output } = await runSource(`${PASSES} test.todo("c"); describe.skip("d", () => {});`);
+	assert.match(output, /^1 passed, 0 failed, 2 skipped$/m);
+});
 
 test("a title selects tests as plain text, and fails the run if it selects none", async () => {
 	const source = `${PASSES} test("c", () => { throw new Error("it ran"); });`;

@@ -109,7 +109,7 @@ function resumed(stage: Stage): void {
 	server.crash();
 }
 
-/** Letters arrive while a slow commit holds everybody's changes back, and then the server crashes. */
+/** Messages arrive while a slow commit holds everybody's changes back, and then the server crashes. */
 function heldLetters(stage: Stage): void {
 	const { random, holder } = stage;
 	const { server } = holder;

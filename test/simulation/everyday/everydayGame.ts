@@ -60,7 +60,7 @@ class Place {
 
 /**
  * A game whose calls come from scripts that are destroyed, and whose records are also restored and erased, which the rules
- * of `book.ts` forbid. Once things are quiet, every board must equal the function of the stored data, and every open
+ * of `oracle.ts` forbid. Once things are quiet, every board must equal the function of the stored data, and every open
  * profile must still save and release.
  */
 export class EverydayGame {

@@ -27,7 +27,7 @@ interface Message {
 
 const folder = await builtServer();
 
-test("the built command and the manual's bot send messages through Open Cloud", async () => {
+test("the admin CLI and the manual's bot send messages through Open Cloud", async () => {
 	const double = new EntriesDouble(KEY);
 	const url = await double.start();
 	const access = { ROBLOX_OPEN_CLOUD_API_KEY: KEY, ROBLOX_UNIVERSE_ID: "1", ROBLOX_OPEN_CLOUD_URL: url };
@@ -80,7 +80,7 @@ test("the built command and the manual's bot send messages through Open Cloud", 
 	}
 });
 
-test("the built library sends, restores and erases on the record server", async () => {
+test("Desk sends, restores and erases on the record server", async () => {
 	const { Desk } = (await import(pathToFileURL(join(folder, "desk.js")).href)) as typeof Library;
 	const url = await startRecordServer("sqlite");
 	const desk = new Desk({ store: "PlayerData", recordServer: { url, token: TOKEN }, auditLog: false });

@@ -15,7 +15,7 @@ const FENCED = ["first", "CKEscrow:open"];
 
 const built = await builtServer();
 
-test("the command handles a player with an open escrow request, and a key with answers", () =>
+test("the admin CLI handles a player with an open escrow request, and a key with answers", () =>
 	DeskScene.during(built, async (scene) => {
 		const meta = `{"Turn":1,"Migrations":${JSON.stringify(FENCED)}}`;
 		await scene.put("Player_9", `{"Data":{${OWN},"CKEscrow":${ENVELOPE}},"Meta":${meta}}`, 9);

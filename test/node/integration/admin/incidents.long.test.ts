@@ -10,7 +10,7 @@ import { builtServer } from "../builds.ts";
 
 const built = await builtServer();
 
-test("the command cleans up after an exploit, with a list from a spreadsheet", () =>
+test("the admin CLI cleans up after an exploit, with a list from a spreadsheet", () =>
 	DeskScene.during(built, async (scene) => {
 		const ids = await scene.exploit(60);
 		const file = (name: string): string => join(scene.folder, name);
@@ -87,7 +87,7 @@ test("the command cleans up after an exploit, with a list from a spreadsheet", (
 const ODD_DATA =
 	'{"v":[1,null,3],"none":{},"n":12345678901234567890,"m":null,"pet":"a\x7f\\ud83d\u009b2J\u202e", "\\u001b":1.0}';
 
-test("the library handles odd arguments and odd records", () =>
+test("Desk rejects invalid arguments, and preserves unusual stored values", () =>
 	DeskScene.during(built, async (scene) => {
 		const desk = await scene.desk();
 		await scene.player(9, ODD_DATA, ',"Inbox":[{"Id":"1700000000=\\u001b[2J\\nforged","Name":"gift"}]');

@@ -16,7 +16,7 @@ async function stoppedServer(): Promise<string> {
 	return `http://127.0.0.1:${port}`;
 }
 
-test("the command explains a beginner's mistakes", async () => {
+test("the admin CLI explains a beginner's mistakes", async () => {
 	const folder = await builtServer();
 	const url = await startRecordServer("sqlite");
 	const baton = (server: string, ...args: Array<string>): Promise<Finished> => {

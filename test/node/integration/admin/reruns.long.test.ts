@@ -64,7 +64,7 @@ test("a list can run again, with the audit log and without it", () =>
 		);
 	}));
 
-test("the command serves a game that has switched from ProfileStore", () =>
+test("the admin CLI serves a game that has switched from ProfileStore", () =>
 	DeskScene.during(built, async (scene) => {
 		const said = async (...args: Array<string>): Promise<string> => (await scene.baton(...args)).output;
 		const own = { Data: { coins: 5 }, MetaData: { SessionLoadCount: 1 }, GlobalUpdates: [0, []], UserIds: [1] };
