@@ -15,6 +15,8 @@ export interface ToWorker {
 	readonly name: string;
 	/** As JSON. */
 	readonly args: string;
+	/** Set if the call runs inside an entry of the audit log. */
+	readonly isAudited?: boolean;
 }
 
 /** A message from the worker: a call's JSON result or its progress, or a warning. */

@@ -53,7 +53,7 @@ export class DeskThread {
 		this.worker.on("message", (message: FromWorker) => this.hear(message));
 		this.worker.on("error", (error: Error) => this.fail(String(error)));
 		this.worker.on("exit", (code) => this.fail(`exit code ${code}`));
-		this.opened = this.call("open", opening);
+		this.opened = this.call({ name: "open", args: opening });
 		// Avoid an unhandled rejection. The first call reports the error.
 		this.opened.catch(() => {});
 	}
@@ -64,7 +64,7 @@ export class DeskThread {
 		args: string,
 		onProgress?: Pending["onProgress"],
 	): Promise<ResultOf<Name>> {
-		return this.call(name, args, onProgress);
+		return this.call({ name, args }, onProgress);
 	}
 
 	/** Makes a call that may change records, and records it in the audit log. `args` is JSON. */
@@ -73,12 +73,14 @@ export class DeskThread {
 		args: string,
 		onProgress?: Pending["onProgress"],
 	): Promise<ResultOf<Name>> {
-		return this.audit.around(name, JSON.parse(args) as object, () => this.call(name, args, onProgress));
+		return this.audit.around(name, JSON.parse(args) as object, () =>
+			this.call({ name, args, isAudited: true }, onProgress),
+		);
 	}
 
 	/** Waits for notifications, and stops the thread. Returns false if a game server could not be notified. */
 	public close(): Promise<boolean> {
-		return this.call<boolean>("close", "{}")
+		return this.call<boolean>({ name: "close", args: "{}" })
 			.catch(() => false)
 			.finally(() => this.end());
 	}
@@ -88,7 +90,7 @@ export class DeskThread {
 	}
 
 	/** Private, so that no write can bypass the audit log. */
-	private async call<T>(name: string, args: string, onProgress?: Pending["onProgress"]): Promise<T> {
+	private async call<T>(request: Omit<ToWorker, "call">, onProgress?: Pending["onProgress"]): Promise<T> {
 		if (!this.isAlive)
 			throw new DeskError(
 				"closed",
@@ -100,7 +102,7 @@ export class DeskThread {
 		this.worker.ref();
 		const text = await new Promise<string>((resolve, reject) => {
 			this.pending.set(call, { resolve, reject, onProgress });
-			this.worker.postMessage({ call, name, args } satisfies ToWorker);
+			this.worker.postMessage({ call, ...request } satisfies ToWorker);
 		});
 		let answer: Answer<T>;
 		try {
@@ -108,7 +110,7 @@ export class DeskThread {
 		} catch {
 			throw new DeskError(
 				"invalid_record",
-				`${name} has finished, but the stored data is not valid JSON and cannot be shown. Check the record in your DataStore or database`,
+				`${request.name} has finished, but the stored data is not valid JSON and cannot be shown. Check the record in your DataStore or database`,
 			);
 		}
 		if (answer.error === undefined) return answer.value;

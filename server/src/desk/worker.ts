@@ -78,15 +78,23 @@ function failureOf({ cause, message }: Error, isToRecordServer: boolean): string
 	return `${message}: ${reason}. ${advice}`;
 }
 
+/**
+ * Whether a call from `Writes` has arrived. It is never reset, because a write that timed out can continue after its
+ * call. That is enough to stop a read call that writes by mistake the first time that anyone tries it.
+ */
+let mayWrite = false;
+
 async function fetchFor(id: number, head: string, body: string): Promise<void> {
-	let isToRecordServer = false;
+	const { url, method, headers } = JSON.parse(head) as {
+		url: string;
+		method: string;
+		headers: Record<string, string>;
+	};
+	// This ends the thread. Luau would retry an ordinary failure.
+	if (!mayWrite && method !== "GET" && !url.endsWith(":publishMessage"))
+		throw new Error("a read call tried to write without the audit log. Move it to Writes in desk/protocol.d.ts");
+	const isToRecordServer = Object.hasOwn(headers, "Authorization");
 	try {
-		const { url, method, headers } = JSON.parse(head) as {
-			url: string;
-			method: string;
-			headers: Record<string, string>;
-		};
-		isToRecordServer = Object.hasOwn(headers, "Authorization");
 		const response = await fetch(url, {
 			method,
 			headers: withSecrets(Array.isArray(headers) ? {} : headers),
@@ -127,7 +135,8 @@ const host = {
 	hostGuid: (): string => randomUUID(),
 };
 
-port.on("message", ({ args, ...head }: ToWorker) => {
+port.on("message", ({ args, isAudited = false, ...head }: ToWorker) => {
+	mayWrite ||= isAudited;
 	tell(head, args);
 });
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
@@ -55,7 +55,7 @@ test("the published declarations compile without the repository or Node's types"
 	assert.equal(textOf(ts.getPreEmitDiagnostics(program)), "");
 });
 
-test("every command of the table writes to the store only during an audit entry of its name", async () => {
+test("every command writes only after a confirmation, and during an audit entry of its name", async () => {
 	await DeskScene.during(await builtServer(), async (scene) => {
 		await scene.exploit(2);
 		// Give reopen a key with only a message, and sweep an undo copy.
@@ -74,11 +74,37 @@ test("every command of the table writes to the store only during an audit entry 
 			const { action, state } = JSON.parse(last) as Record<string, string>;
 			entries.add(`${action} ${state}`);
 		});
-		for (const { name } of COMMANDS) {
+		for (const command of COMMANDS) {
+			const { name } = command;
+			const words = (examples[name] ?? "1001").split(" ");
 			entries.clear();
-			const { code, output } = await scene.baton(name, ...(examples[name] ?? "1001").split(" "), "--yes");
+			const asks = (await scene.baton(name, ...words)).output.includes("Add --yes");
+			assert.equal(entries.size, 0, `${name} wrote without a confirmation`);
+			assert.ok(
+				asks || !("action" in command || name === "sweep"),
+				`${name} should ask for a confirmation. Check its entry in examples`,
+			);
+			const { code, output } = await scene.baton(name, ...words, "--yes");
 			assert.equal(code, 0, output);
-			assert.deepEqual([...entries], ["look", "versions"].includes(name) ? [] : [`${name} begun`]);
+			assert.deepEqual(
+				[...entries],
+				asks ? [`${name} begun`] : [],
+				`${name} should write only inside its own audit entry`,
+			);
 		}
+	});
+});
+
+test("a call that writes is stopped before its first write, if it is declared as a read", async () => {
+	const built = await builtServer();
+	for (const name of readdirSync(built).filter((each) => each.endsWith(".js"))) {
+		const text = readFileSync(join(built, name), "utf8");
+		writeFileSync(join(built, name), text.replace('this.write("send"', 'this.read("send"'));
+	}
+	await DeskScene.during(built, async (scene) => {
+		const methods = new Set<string | undefined>();
+		scene.server.server.on("request", ({ method }: IncomingMessage) => methods.add(method));
+		assert.match((await scene.baton("send", "7", "grant", "--yes")).output, /tried to write without the audit log/);
+		assert.deepEqual([...methods], ["GET"]);
 	});
 });
