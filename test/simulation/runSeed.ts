@@ -40,8 +40,7 @@ export interface SeedReport {
 
 /**
  * From this seed on every game is rich: it draws rates of its own for messages that are lost, doubled and late and for
- * writes that fail or lose their answers, clocks that drift, and no less than five users. Those before it stay what they
- * were, so that what was found in them is played again.
+ * writes that fail or lose their answers, clocks that drift, and no less than five users. Lower seeds play smaller games.
  */
 const FIRST_RICH = 1_000_000;
 

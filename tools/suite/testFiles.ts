@@ -1,4 +1,4 @@
-import { filesBelow } from "../lib/root.ts";
+import { filesBelow, fromRoot } from "../lib/root.ts";
 import type { Scope } from "./scope.ts";
 
 /** These tests need Chromium or other package managers. They run only by name, or through their own commands. */
@@ -9,9 +9,13 @@ export function usesBuilds(file: string): boolean {
 	return file.startsWith("test/node/integration/") || BY_NAME_ONLY.test(file);
 }
 
-/** Whether a path contains every word, in any case. A word can also be a path as a shell completes it. */
+/** Whether a path contains every word, in any case. A word can also be a path that starts with `./`, or an absolute one. */
 export function matchesWords(file: string, words: ReadonlyArray<string>): boolean {
-	return words.every((word) => `./${file}`.toLowerCase().includes(word.toLowerCase().replaceAll("\\", "/")));
+	const normalize = (text: string): string => text.toLowerCase().replaceAll("\\", "/");
+	const top = normalize(fromRoot("/"));
+	return words
+		.map(normalize)
+		.every((word) => normalize(`./${file}`).includes(word.startsWith(top) ? word.slice(top.length) : word));
 }
 
 /** Returns the Node test files that a scope runs. */
