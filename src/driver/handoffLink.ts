@@ -78,7 +78,7 @@ export class HandoffLink<T extends object> {
 		context.handoff = used;
 		if (this.parts.settings.tails !== false) {
 			context.tails = tails;
-			earlierChangesOf(platform).tails.add(tails);
+			earlierChangesOf(platform).add(tails);
 			tails.enable(context.store.traits.usesHttp);
 			// Studio's separate MemoryStore has no heartbeats of live servers, so they would all seem to have crashed.
 			if (!platform.isStudio) sweep.start();

@@ -47,23 +47,25 @@ export class Observers<T extends object> {
 
 	/** As `DataDriver.observe`. */
 	public add(handler: ProfileObserver<T>): () => void {
-		const endings = new Set<() => void>();
+		const endings = new Array<() => void>();
 		const follow = (visit: Visit<T>): void => {
 			if (!connection.connected || this.visits.get(visit.profile) !== visit) return;
 			// Undefined until the handler returns, so `finish` may run without it.
 			let cleanup: unknown = undefined;
 			const finish = (): void => {
 				ended.disconnect();
-				if (endings.delete(finish) && typeIs(cleanup, "function")) this.tasks.spawn(cleanup);
+				if (!endings.includes(finish)) return;
+				endings.remove(endings.indexOf(finish));
+				if (typeIs(cleanup, "function")) this.tasks.spawn(cleanup);
 			};
 			const ended = visit.onEnded.once(finish);
-			endings.add(finish);
+			endings.push(finish);
 			cleanup = handler(visit.player, visit.profile);
 			// The session has ended while the handler ran.
-			if (!endings.has(finish) && typeIs(cleanup, "function")) cleanup();
+			if (!endings.includes(finish) && typeIs(cleanup, "function")) cleanup();
 		};
 		const connection = this.onBegun.connect(follow);
-		for (const [, visit] of table.clone(this.visits)) this.tasks.spawn(follow, visit);
+		for (const [, visit] of [...this.visits].sort(([a], [b]) => a.key < b.key)) this.tasks.spawn(follow, visit);
 		return () => {
 			connection.disconnect();
 			for (const finish of [...endings]) finish();

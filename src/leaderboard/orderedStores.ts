@@ -24,7 +24,7 @@ class MemoryOrderedStore implements OrderedStore {
 	public GetSortedAsync(ascending: boolean, pageSize: number, min = -math.huge, max = math.huge): ScorePages {
 		const page = [...this.values]
 			.mapFiltered(([key, value]) => (value >= min && value <= max ? { key, value } : undefined))
-			.sort((a, b) => (ascending ? a.value < b.value : a.value > b.value))
+			.sort((a, b) => (a.value === b.value ? a.key < b.key : ascending ? a.value < b.value : a.value > b.value))
 			.filter((_, index) => index < pageSize);
 		return {
 			GetCurrentPage() {

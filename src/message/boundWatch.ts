@@ -35,7 +35,7 @@ export function isWaiting({ Meta }: StoredRecord, id: string, tx?: string): bool
  * All messages of a record share each read, since a guild's inbox can hold dozens and many servers watch it.
  */
 export class BoundWatch<T extends object> {
-	private readonly byKey = new Map<string, Set<Watched>>();
+	private readonly byKey = new Map<string, Array<Watched>>();
 
 	public constructor(
 		private readonly context: ResolverContext<T>,
@@ -47,10 +47,10 @@ export class BoundWatch<T extends object> {
 		const running = this.byKey.get(key);
 		// Wait one extra interval, since the current one may be nearly over.
 		if (running !== undefined) {
-			running.add({ message, polls: 0, left: ROUNDS[0] + 1 });
+			running.push({ message, polls: 0, left: ROUNDS[0] + 1 });
 			return;
 		}
-		const all = new Set<Watched>([{ message, polls: 0, left: ROUNDS[0] }]);
+		const all: Array<Watched> = [{ message, polls: 0, left: ROUNDS[0] }];
 		this.byKey.set(key, all);
 		const { platform } = this.context.store;
 		platform.task.spawn(() => {
@@ -62,7 +62,7 @@ export class BoundWatch<T extends object> {
 		});
 	}
 
-	private round(key: string, all: Set<Watched>): void {
+	private round(key: string, all: Array<Watched>): void {
 		this.context.store.platform.task.wait(MESSAGES.poll);
 		const due = new Array<Watched>();
 		for (const watched of all) if (--watched.left <= 0) due.push(watched);
@@ -70,7 +70,7 @@ export class BoundWatch<T extends object> {
 		const settled = this.poll(key, due);
 		for (const watched of due) {
 			if (settled.has(watched) || ++watched.polls === ROUNDS.size()) {
-				all.delete(watched);
+				all.remove(all.indexOf(watched));
 				this.findings.forget(watched.message.Id);
 			} else watched.left = ROUNDS[watched.polls];
 		}

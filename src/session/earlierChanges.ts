@@ -10,7 +10,7 @@ import { backlogOf } from "./backlog";
  */
 export class EarlierChanges {
 	/** The logs of this server's drivers. */
-	public readonly tails = new Set<Tails>();
+	private readonly tails = new Array<Tails>();
 	private readonly written: SharedCall<true>;
 
 	public constructor(platform: Platform) {
@@ -19,6 +19,11 @@ export class EarlierChanges {
 			for (const tails of [...this.tails]) tails.writeAllAhead();
 			return true;
 		});
+	}
+
+	/** Registers a driver's log. Drivers usually share one. */
+	public add(tails: Tails): void {
+		if (!this.tails.includes(tails)) this.tails.push(tails);
 	}
 
 	/**

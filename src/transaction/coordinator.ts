@@ -145,8 +145,8 @@ export class Coordinator {
 		if (!this.isAlone()) {
 			// Log all profiles' data in one write first, so that the prepares need not each wait for the log and can
 			// run in parallel.
-			const tails = new Set(participants.mapFiltered(({ context }) => context.tails));
-			for (const each of tails) each.writeAhead(true);
+			const tails = participants.mapFiltered(({ context }) => context.tails);
+			for (const each of tails.filter((log, index) => tails.indexOf(log) === index)) each.writeAhead(true);
 		}
 		this.turn.resolve(true);
 	}
