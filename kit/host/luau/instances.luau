@@ -156,8 +156,37 @@ local function nameOf(proxy: any): string
 	return states[proxy].name
 end
 
-function instances.create(world: any, className: string, name: string?): State
-	local proxy = newproxy(true)
+-- A table with 256 hash slots, more than a server has players. `table.clear` keeps them.
+local probe: { [any]: boolean } = {}
+for slot = 1, 256 do
+	probe[-slot] = true
+end
+
+local function firstKeyOf(earlier: any, later: any): any
+	table.clear(probe)
+	probe[earlier] = true
+	probe[later] = true
+	return (next(probe))
+end
+
+-- Luau hashes a userdata by its address, so the order of a table keyed by instances differs from run to run. This
+-- allocates until a userdata has the same hash slot as `key`, in any table up to the size of `probe`.
+local function proxyHashedLike(key: string): any
+	-- Kept alive, so that no address is tried twice.
+	local rejected: { any } = {}
+	while true do
+		local proxy = newproxy(true)
+		-- The order of insertion matters only for keys that share a slot.
+		if firstKeyOf(key, proxy) ~= firstKeyOf(proxy, key) then
+			return proxy
+		end
+		table.insert(rejected, proxy)
+	end
+end
+
+-- With `hashKey`, the instance has a repeatable position in tables that use it as a key.
+function instances.create(world: any, className: string, name: string?, hashKey: string?): State
+	local proxy = if hashKey then proxyHashedLike(hashKey) else newproxy(true)
 	local state = { world = world, proxy = proxy, className = className, name = name or className, children = {}, members = {} }
 	states[proxy] = state
 	local meta = getmetatable(proxy)

@@ -29,7 +29,7 @@ local function attach(service: State)
 	end
 	service.names, service.userIds = {}, {}
 	function emulated.dress(player: any): any
-		local state = instances.create(world, "Player", player.Name)
+		local state = instances.create(world, "Player", player.Name, tostring(player.UserId))
 		local members = state.members
 		members.UserId, members.userId, members.DisplayName = player.UserId, player.UserId, player.DisplayName
 		state.emulated = player
