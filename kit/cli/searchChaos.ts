@@ -44,6 +44,7 @@ export async function searchChaos(options: ChaosOptions): Promise<ChaosOutcome> 
 	await workOn<ChaosEvent>(options.workers, {
 		places: options.places,
 		program: "chaos",
+		isRepeatable: true,
 		argument: {
 			retries: String(options.retries),
 			trace: options.trace === true ? "yes" : "",

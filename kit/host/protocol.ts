@@ -8,6 +8,11 @@ export interface WorkerInput {
 	readonly folder?: string;
 	/** The size of Luau's heap, in WebAssembly pages of 64 KB. Default: 1 GB. */
 	readonly heapPages?: number;
+	/**
+	 * The program sets `_G.runItem`, which is called with each work item. Every call starts from the same heap, and
+	 * the real clock is stopped, so neither addresses nor garbage collections depend on earlier items.
+	 */
+	readonly isRepeatable?: boolean;
 	/** The program's named arguments. */
 	readonly argument?: Readonly<Record<string, string>>;
 	/** Replacement sources for modules of the first place, by path. Each set adds one place after `places`. */

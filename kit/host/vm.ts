@@ -11,12 +11,16 @@ export type HostFunction = (...args: Array<any>) => unknown;
 export interface Vm {
 	/** Compiles a chunk and returns the Luau function; throws on a syntax error. */
 	load(source: string, chunkName: string): (...args: Array<unknown>) => Promise<Array<unknown>>;
+	/** Saves the state of a repeatable VM, and returns a function that restores it. Call neither while Luau runs. */
+	readonly snapshot?: () => () => void;
 }
 
 /** The used exports of luau-web's WebAssembly module. */
 interface Exports {
 	readonly memory: { readonly buffer: ArrayBuffer };
 	readonly __indirect_function_table: { get(index: number): (...args: Array<number>) => void };
+	malloc(bytes: number): number;
+	free(address: number): void;
 	emscripten_stack_get_current(): number;
 	_emscripten_stack_restore(stack: number): void;
 	setThrew(threw: number, value: number): void;
@@ -31,6 +35,7 @@ interface LuauWeb {
 	readonly JS_VALUE: symbol;
 	readonly states: Array<{
 		readonly jsValueCache: Map<number, Record<symbol, { readonly value: HostFunction }>>;
+		luaValueCache: Map<number, unknown>;
 		readonly transactionData: Array<unknown>;
 		nextTXKey: number;
 	}>;
@@ -82,17 +87,44 @@ function quickImports(luau: LuauWeb, exports: () => Exports): Imports["env"] {
 	};
 }
 
+/** Copies the used part of the VM's memory, and returns a function that writes it back. */
+function snapshotOf(luau: LuauWeb, exports: Exports): () => void {
+	const memory = new Uint8Array(exports.memory.buffer);
+	// A block of half the memory fits only after all others, so its address is the end of the used part.
+	const end = exports.malloc(memory.length / 2);
+	exports.free(end);
+	const saved = memory.slice(0, end === 0 ? undefined : end);
+	const state = luau.states.at(-1)!;
+	const { nextTXKey } = state;
+	const references = new Map(state.luaValueCache);
+	return () => {
+		memory.set(saved);
+		state.luaValueCache = new Map(references);
+		state.nextTXKey = nextTXKey;
+	};
+}
+
 /**
  * Starts the Luau VM of this thread: one for each worker thread, never destroyed. `functions` become Luau globals; none
- * of them may call back into Luau.
+ * of them may call back into Luau. `isRepeatable` stops the real clock, by which Luau paces its garbage collector.
  */
-export async function startVm(functions: Record<string, HostFunction>, heapPages = HEAP_PAGES): Promise<Vm> {
+export async function startVm(
+	functions: Record<string, HostFunction>,
+	heapPages = HEAP_PAGES,
+	isRepeatable = false,
+): Promise<Vm> {
+	let snapshot: Vm["snapshot"];
 	const state = await startLuau<Instantiated>(functions, (instantiate) => async (module, { env, ...others }) => {
 		const { InternalLuauWasmModule } = await import("luau-web");
-		const quick = quickImports(InternalLuauWasmModule as unknown as LuauWeb, () => made.instance.exports);
+		const luau = InternalLuauWasmModule as unknown as LuauWeb;
+		const quick = quickImports(luau, () => made.instance.exports);
+		if (isRepeatable) {
+			quick.emscripten_get_now = () => 0;
+			snapshot = () => snapshotOf(luau, made.instance.exports);
+		}
 		const quickModule = withoutSleep(withHeap(module, heapPages));
 		const made: Instantiated = await instantiate(quickModule, { ...others, env: { ...env, ...quick } });
 		return made;
 	});
-	return { load: (source, chunkName) => state.loadstring(source, chunkName, true) };
+	return { load: (source, chunkName) => state.loadstring(source, chunkName, true), snapshot };
 }

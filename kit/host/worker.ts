@@ -21,6 +21,21 @@ function ask(question: Question): string {
 	return (receiveMessageOnPort(port)!.message as ToWorker).answer;
 }
 
+function nextItem(): string {
+	return ask({ about: "next", text: "" });
+}
+
+/** Calls the program's `runItem` with each work item, and resets the VM after each. */
+async function runEach(vm: Vm): Promise<void> {
+	const runItem = vm.load("_G.runItem(...)", "=host/item");
+	const restore = vm.snapshot?.();
+	for (let item = nextItem(); item !== ""; item = nextItem()) {
+		await runItem(item);
+		restore?.();
+	}
+	send({ type: "event", event: { type: "end" } });
+}
+
 async function run(): Promise<void> {
 	const runtime = (name: string): string => runtimeSource(name, input.folder);
 	const places = input.places.map(instancesOf);
@@ -41,7 +56,10 @@ async function run(): Promise<void> {
 		hostEmit: (text: string) => {
 			send({ type: "event", event: JSON.parse(text) });
 		},
-		hostNext: () => ask({ about: "next", text: "" }),
+		hostTrace: (text: string) => {
+			if ((input.argument?.trace ?? "") !== "") send({ type: "event", event: { type: "log", text } });
+		},
+		hostNext: nextItem,
 		hostAsk: (about: string, text: string) => ask({ about, text }),
 		hostOpenProject: openProject,
 		hostCpuMicros: () => {
@@ -53,8 +71,9 @@ async function run(): Promise<void> {
 		hostExit: () => process.exit(0),
 		hostArgument: (name: string) => input.argument?.[name] ?? "",
 	};
-	const vm: Vm = await startVm(functions, input.heapPages);
+	const vm: Vm = await startVm(functions, input.heapPages, input.isRepeatable);
 	await vm.load(runtime("main"), "=host/main.luau")(input.program);
+	if (input.isRepeatable === true) await runEach(vm);
 	send({ type: "finished" });
 }
 

@@ -1,16 +1,13 @@
--- Plays a game's own actions through random faults: the scripts of place 2 on the cloud of place 1, one seed after the
--- other, as long as there are any. A game that breaks a rule is played again with less and less of what happened.
+-- Plays a game's own actions through random faults: the scripts of place 2 on the cloud of place 1. The worker calls
+-- `runItem` for each seed. A game that breaks a rule is played again with less and less of what happened.
 
 local api = import("api")
 local encode = import("json")
 local notices = import("notices")
 local servers = import("servers")
 
-local TRACES = hostArgument("trace") ~= ""
-local KEEPS_GOING = hostArgument("keepGoing") ~= ""
 -- How long the module "chaos" may take to load, in virtual seconds.
 local LOAD_SECONDS = 10
-local RETRIES = tonumber(hostArgument("retries"))
 
 local function emit(event)
 	hostEmit(encode(event))
@@ -70,9 +67,7 @@ notices.onlyStuck = true
 -- The game's scripts on a server: see `Boot` in kit/chaos/gameServers.ts.
 local function boot(server, options)
 	local booted = bootUnstarted(server, options, function(text: string)
-		if TRACES then
-			log(`{server.name}: {text}`)
-		end
+		hostTrace(`{server.name}: {text}`)
 	end)
 	if suppliesAnswers then
 		-- Each server's own copy, so that the answers use that server's `game` and `task`.
@@ -94,11 +89,9 @@ local function play(seed, options)
 	return report
 end
 
-while true do
-	local seed = tonumber(hostNext())
-	if seed == nil then
-		break
-	end
+-- The arguments are read only after the game, because even one more string on the heap could change it.
+local function runItem(item: string)
+	local seed = tonumber(item)
 	local first = play(seed, { spared = {} })
 	local brokenRules = {}
 	for index, violation in first.violations do
@@ -115,12 +108,12 @@ while true do
 		hasException = first.failure ~= nil and #first.exceptions() > 0,
 	}
 	-- A game that does not even start fails in the same way with every seed.
-	if first.failure ~= nil and (not KEEPS_GOING or #first.injections == 0) then
+	if first.failure ~= nil and (hostArgument("keepGoing") == "" or #first.injections == 0) then
 		emit({ type = "broken", seed = seed })
-		local games = 0
+		local games, retries = 0, tonumber(hostArgument("retries"))
 		local report = shrink(first, function()
 			games += 1
-			return games <= RETRIES
+			return games <= retries
 		end, play).report
 		event.failure = {
 			seed = seed,
@@ -133,10 +126,11 @@ while true do
 		}
 		first = report
 	end
-	if TRACES then
+	if hostArgument("trace") ~= "" then
 		log(first.trace())
 		log(table.concat(first.story(), "\n"))
 	end
 	emit(event)
 end
-emit({ type = "end" })
+
+hostSetFrozen(_G, "runItem", runItem)
