@@ -47,7 +47,7 @@ export class StoreDriver {
 		this.watches = new Watches(library, name);
 		this.lateFields = new LateFields(library, name);
 		this.hearLeavesFirst = beforeLeaves(library.platform, (player) => {
-			for (const [, session] of this.sessions) session.beforeLeave(player);
+			for (const session of this.sortedSessions()) session.beforeLeave(player);
 		});
 		this.core = new FrontStore(library.platform, {
 			name,
@@ -86,9 +86,17 @@ export class StoreDriver {
 		times.deadSeconds = ASSUME_DEAD;
 	}
 
+	/**
+	 * Returns the sessions sorted by key. Once a key has been removed and added again, the map's own order depends on
+	 * whether the garbage collector ran in between.
+	 */
+	private sortedSessions(): ReadonlyArray<Session> {
+		return [...this.sessions].sort(([a], [b]) => a < b).map(([, session]) => session);
+	}
+
 	private finishSessions(): void {
-		const sessions = table.clone(this.sessions);
-		for (const [, session] of sessions) session.finish("Shutdown");
-		for (const [, session] of sessions) session.awaitReleasing();
+		const sessions = this.sortedSessions();
+		for (const session of sessions) session.finish("Shutdown");
+		for (const session of sessions) session.awaitReleasing();
 	}
 }
