@@ -45,5 +45,6 @@ globals:
     hostOpenProject: { any: true }
     hostProperties: { any: true }
     hostSetFrozen: { any: true }
+    hostTrace: { any: true }
     hostTree: { any: true }
     import: { any: true }

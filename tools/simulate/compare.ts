@@ -2,6 +2,9 @@ import { availableParallelism } from "node:os";
 import { print, step } from "../lib/report.ts";
 import { search } from "./play.ts";
 
+/** `hashOf("")`. A build plays nothing for the name of a game that it does not have. */
+const EMPTY_TRACE_HASH = "00001505";
+
 /** Two builds, and what to play on both. */
 export interface Comparison {
 	readonly before: string;
@@ -43,21 +46,18 @@ export function firstDifference(before: ReadonlyArray<string>, after: ReadonlyAr
 
 /** Prints for each game whether both builds give the same trace hashes. Returns whether all do. */
 export async function compareTraces({ before, after, seeds, games }: Comparison): Promise<boolean> {
+	let traces = 0;
 	let differences = 0;
 	for (const game of games) {
 		const playBoth = async (some: ReadonlyArray<number>, trace?: boolean) =>
 			[await play(before, game, some, trace), await play(after, game, some, trace)] as const;
-		const differing = async (some: ReadonlyArray<number>): Promise<Array<number>> => {
-			const [old, current] = await playBoth(some);
-			return some.filter((seed) => old.hashes.get(seed) !== current.hashes.get(seed));
-		};
-		const suspects = await step(`play ${game} on both builds`, () => differing(seeds));
-		if (suspects.length === 0) continue;
-		// Two runs of one build can, rarely, order the calls of one frame differently.
-		const changed = await differing(suspects);
-		const unstable = suspects.filter((seed) => !changed.includes(seed));
-		if (unstable.length > 0)
-			print(`${game}: these seeds differed once, but matched in a replay: ${unstable.join(", ")}`);
+		const [old, current] = await step(`play ${game} on both builds`, () => playBoth(seeds));
+		if (seeds.every((seed) => old.hashes.get(seed) === EMPTY_TRACE_HASH)) {
+			print(`${game}: skipped, because that commit does not have this game`);
+			continue;
+		}
+		const changed = seeds.filter((seed) => old.hashes.get(seed) !== current.hashes.get(seed));
+		traces += seeds.length;
 		differences += changed.length;
 		if (changed.length === 0) continue;
 		const [from, to] = await playBoth(changed.slice(0, 1), true);
@@ -66,6 +66,6 @@ export async function compareTraces({ before, after, seeds, games }: Comparison)
 		);
 		print(firstDifference(from.lines, to.lines));
 	}
-	print(`${seeds.length} seeds, ${seeds.length * games.length} traces; ${differences} differ`);
-	return differences === 0;
+	print(`${seeds.length} seeds, ${traces} traces; ${differences} differ`);
+	return traces > 0 && differences === 0;
 }
