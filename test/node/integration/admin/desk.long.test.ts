@@ -70,6 +70,13 @@ test("the admin CLI and the manual's bot send messages through Open Cloud", asyn
 		assert.doesNotMatch(torn.output, /sec|ret/);
 		assert.equal(double.requests.length, before);
 
+		// A read may not write, but it may ask a game server to save.
+		const Lock = { JobId: "holder", Token: "token", Turn: 3, Seq: 0, Time: Math.floor(Date.now() / 1000) };
+		double.write("PlayerData/global/Player_8", JSON.stringify({ Data: {}, Meta: RECORD.Meta, Lock }));
+		const published = double.messages.length;
+		assert.match((await baton("look", "8", "--fresh")).output, /did not save on request/);
+		assert.ok(double.messages.length > published);
+
 		await checkBot(env);
 		assert.deepEqual(
 			stored().Meta.Inbox?.map(({ Name }) => Name),
