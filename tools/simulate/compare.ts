@@ -37,10 +37,11 @@ async function play(
 	return { hashes, lines: texts.join("\n").split("\n") };
 }
 
-/** The first line at which two traces differ, as a diff. */
+/** The first line at which two traces differ, as a diff. Ignores source locations, as their hashes do. */
 export function firstDifference(before: ReadonlyArray<string>, after: ReadonlyArray<string>): string {
+	const plain = (line?: string) => line?.replace(/ServerScriptService\.[\w.]+:\d+/g, "");
 	let index = 0;
-	while (index < before.length && before[index] === after[index]) index += 1;
+	while (index < before.length && plain(before[index]) === plain(after[index])) index += 1;
 	return `- ${before[index] ?? "(end of trace)"}\n+ ${after[index] ?? "(end of trace)"}`;
 }
 

@@ -22,7 +22,7 @@ const KIT = {
 		end }`,
 };
 
-/** Builds a stub of the search. It has the game `main`, and with `hasLoad` also `load`. */
+/** Builds a stub of the search. It has the game `main`, and with `hasLoad` also `load` and another layout. */
 function withSearch(hasLoad: boolean, use: (place: string) => Promise<void>): Promise<void> {
 	const sources = {
 		...KIT,
@@ -31,7 +31,7 @@ function withSearch(hasLoad: boolean, use: (place: string) => Promise<void>): Pr
 			return string.format("%08x", 5381 + #text)
 		end }`,
 		"test/simulation/runSeed.luau": `return { playSeed = function(seed: number, options: any): any
-			local trace = if ${hasLoad} or options.only == "main" then "a call" else ""
+			local trace = if ${hasLoad} or options.only == "main" then "a warning at ServerScriptService.${hasLoad ? "moved.game:10" : "game:9"}" else ""
 			return { seed = seed, counts = {}, trace = function(): string return trace end }
 		end }`,
 	};
@@ -60,7 +60,7 @@ test("a chaos seed starts from the same heap alone, after other seeds, and with 
 		"Baton",
 	));
 
-test("a comparison skips a game that the commit lacks, and fails if that leaves none", () =>
+test("a comparison ignores moved code, skips a game that the commit lacks, and fails if that leaves none", () =>
 	withSearch(false, (before) =>
 		withSearch(true, async (after) => {
 			assert.equal(await compareTraces({ before, after, seeds: [1], games: ["main", "load"] }), true);

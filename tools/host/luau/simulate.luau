@@ -71,7 +71,8 @@ while true do
 	end
 	if report.failure ~= nil or hostArgument("hash") ~= "" then
 		local trace: string = report.trace()
-		event.hash = hashOf(trace)
+		-- Warnings name a function's module and line. Without those, moving code does not change the hash.
+		event.hash = hashOf((string.gsub(trace, "ServerScriptService%.[%w_.]+:%d+", "")))
 		event.trace = if report.failure ~= nil then trace else nil
 	end
 	if hostArgument("trace") ~= "" then
