@@ -7,7 +7,7 @@ import type * as Library from "../../server/src/desk/index.ts";
 import { startServer } from "../../server/src/server.ts";
 import { newFile, quietOptions, TOKEN } from "../host/recordServer.ts";
 import { type Finished, runNode } from "../lib/process.ts";
-import { AS_NEW, rootOf, runSql, send } from "../../test/node/server/serverClient.ts";
+import { AS_NEW, rootOf, runSql, send } from "../host/serverClient.ts";
 
 /** A record server, and a support person's folder for the desk that was built into `built`. */
 export class DeskScene {

@@ -11,7 +11,7 @@ import { startServer } from "../../../server/src/server.ts";
 import { openSqlite } from "../../../server/src/sqlite.ts";
 import { databases } from "../../../tools/host/databases.ts";
 import { newPlace, quietOptions, ServerProcess, sharedPostgres, TOKEN } from "../../../tools/host/recordServer.ts";
-import { AS_NEW, rootOf, runSql, send, shellOf, until } from "./serverClient.ts";
+import { AS_NEW, rootOf, runSql, send, shellOf, until } from "../../../tools/host/serverClient.ts";
 
 const SEED = process.env.BATON_SEED ?? "1";
 const WITH_POSTGRES = { skip: !databases.includes("postgres") };

@@ -15,7 +15,7 @@ import { databases, postgresPrograms } from "../../../tools/host/databases.ts";
 import { newFile, newPlace, quietOptions, sharedPostgres, TOKEN } from "../../../tools/host/recordServer.ts";
 import { runNode, runProgram } from "../../../tools/lib/process.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
-import { AS_NEW, rootOf, runSql, send, until } from "./serverClient.ts";
+import { AS_NEW, rootOf, runSql, send, until } from "../../../tools/host/serverClient.ts";
 
 const MAIN = fromRoot("server", "src", "main.ts");
 

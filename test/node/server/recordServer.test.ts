@@ -20,7 +20,7 @@ import {
 	TOKEN,
 } from "../../../tools/host/recordServer.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
-import { type Answer, AS_NEW, send } from "./serverClient.ts";
+import { type Answer, AS_NEW, send } from "../../../tools/host/serverClient.ts";
 
 function bodyOf(n: number, userIds: ReadonlyArray<number> = []): string {
 	return `{ "value": {"n":${n},"x":null,"s":"\\u0000é"}, "userIds": ${JSON.stringify(userIds)}, "metadata": {} }`;

@@ -165,7 +165,7 @@ export = () => {
 				new Teller(world).settle();
 				const preview = office.ask((desk) => desk.preview(USER, moment)).unwrap();
 				same(textOf(preview.data), '{"coins":70}', "the data of the preview");
-				same(`${preview.now!.requests}, ${preview.requests?.size()}`, "nil, 1", "requests now, and then");
+				same(`${preview.now.requests}, ${preview.requests?.size()}`, "nil, 1", "requests now, and then");
 
 				const restored = office.ask((desk) => desk.restore(USER, moment)).unwrap();
 				same(textOf(restored.data), '{"coins":70}', "the restored data");

@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { FastifyInstance } from "fastify";
 import Sqlite from "libsql";
 import pg from "pg";
-import { TOKEN } from "../../../tools/host/recordServer.ts";
+import { TOKEN } from "./recordServer.ts";
 
 export interface Answer {
 	readonly status: number;
