@@ -50,7 +50,9 @@ export class Files {
 
 	/** Replaces each script location, such as `ServerScriptService.Game.shop:20`, with its source: `src/shop.ts:12`. */
 	public translate(text: string): string {
-		return text.replace(/([^:\n]*):(\d+)/g, (whole, before: string, line: string) => {
+		// The line number is optional, because a failed match is retried from every character, in quadratic time.
+		return text.replace(/([^:\n]*)(?::(\d+))?/g, (whole, before: string, line?: string) => {
+			if (line === undefined) return whole;
 			// Try each word as the start of the script's name, since both it and the preceding text may contain spaces.
 			for (let at = 0; at >= 0; at = before.indexOf(" ", at) + 1 || -1) {
 				const name = before.slice(at);
