@@ -161,12 +161,15 @@ local probe: { [any]: boolean } = {}
 for slot = 1, 256 do
 	probe[-slot] = true
 end
+table.clear(probe)
 
 local function firstKeyOf(earlier: any, later: any): any
-	table.clear(probe)
 	probe[earlier] = true
 	probe[later] = true
-	return (next(probe))
+	local first: any = next(probe)
+	-- A player that stayed in the table would keep its whole server in memory.
+	table.clear(probe)
+	return first
 end
 
 -- Luau hashes a userdata by its address, so the order of a table keyed by instances differs from run to run. This
