@@ -44,7 +44,7 @@ export class NodeReport {
 	public add(event: TestEvent): void {
 		const { type, data } = event;
 		if (type === "test:pass" || type === "test:fail") this.addResult(event);
-		if (type === "test:stdout") note(data.message.trimEnd());
+		if (type === "test:stdout" && this.options.listsTests) note(data.message.trimEnd());
 		if (type === "test:stderr") this.stderr.set(data.file, (this.stderr.get(data.file) ?? "") + data.message);
 		// Node's own totals, such as "pass 3", are diagnostics too.
 		if (type === "test:diagnostic" && !/^\w+ [\d.]+$/.test(data.message)) note(`  ${data.message}`);

@@ -8,7 +8,7 @@ import type { Tally } from "./tally.ts";
 import { usesBuilds } from "./testFiles.ts";
 
 interface NodeOptions {
-	/** Whether to print each test with its duration. */
+	/** Whether to print each test with its duration and output. */
 	readonly listsTests?: boolean;
 	/** Runs only the tests whose title contains this text, in any case. */
 	readonly title?: string;
