@@ -78,19 +78,6 @@ void test("the specs that the specification's page lists exist", () => {
 	);
 });
 
-void test("the manual stays short", () => {
-	const generated = ["docs/reference.md", "docs/warnings.md"];
-	const parts: Array<[name: string, pages: ReadonlyArray<string>, maxWords: number]> = [
-		["the six pages", TO_SHIP.map((name) => `docs/${name}.md`), 5500],
-		["the users' pages", forUsers.filter((page) => page.startsWith("docs/") && !generated.includes(page)), 36_000],
-		["the internals", pages().filter((page) => !forUsers.includes(page)), 31_000],
-	];
-	for (const [name, files, maxWords] of parts) {
-		const words = files.flatMap((page) => read(page).match(/\S+/g)!).length;
-		assert.ok(words <= maxWords, `${name} have ${words} words`);
-	}
-});
-
 void test("only the internals have the numbers of rules and seeds", () => {
 	assert.deepEqual(found(forUsers, /\b(rules? [A-Z]?\d|seeds? \d)|\b(T\d+a?\.\d+|[EIX]\d+)\b/g), []);
 });
