@@ -7,7 +7,7 @@ import { runNode } from "../../../tools/lib/process.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
 
 // The released commands, flags, variables and routes. A release adds to these lists; nothing leaves them.
-// The strings of `flags` hold what 70559e7, 47c3ce2, 2e3cb52 and 7bb660d2 added, in that order. 5aea8c09 added none.
+// The strings of `flags` hold what 70559e7, 47c3ce2, 2e3cb52 and 7bb660d2 added, in that order. Later releases added none.
 
 const COMMANDS = [
 	{

@@ -27,7 +27,7 @@ async function serve(t: TestContext, database: string, options: Partial<Options>
 }
 
 for (const kind of databases) {
-	// 2e3cb52, 7bb660d2 and 5aea8c09 have the schema of 47c3ce2.
+	// Later releases have the schema of 47c3ce2.
 	for (const release of ["70559e7", "47c3ce2"]) {
 		test(`${kind}: a database of release ${release} opens with all that it holds; a newer one is refused`, async (t) => {
 			const database = await newPlace(kind);
