@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { KeyInfo, Platform, Store, TransformReturn, VersionPages } from "../platform/platform";
 import { Result, err, ok } from "../result";
+import { errorText } from "../util/errorText";
 import {
 	Answer,
 	Backend,
@@ -76,7 +77,7 @@ interface Sent<R> {
 
 function runOn<R>(found: KeyValue, transform: Transform<R>): Run<R> {
 	const [isOk, decided] = pcall(transform, found.value, recordInfo(found.info));
-	return isOk ? { found, change: decided } : { found, thrown: tostring(decided) };
+	return isOk ? { found, change: decided } : { found, thrown: errorText(decided) };
 }
 
 /** A standard Roblox data store. */

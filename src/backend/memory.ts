@@ -1,5 +1,6 @@
 import { Result, err, ok } from "../result";
 import { checkDot } from "../util/callStyle";
+import { errorText } from "../util/errorText";
 import { perPlatform } from "../util/perPlatform";
 import { Answer, Backend, ReadRecord, RecordVersion, Transform } from "./backend";
 import { BackendContext, BackendFactory } from "./factory";
@@ -22,7 +23,7 @@ class MemoryBackend implements Backend {
 		const [isOk, change] = pcall(() => transform(stored?.value, stored?.info));
 		if (!isOk) {
 			const call = { backend: this.name, store: this.context.store, key, what: "the update" };
-			return err(transformError(call, tostring(change)));
+			return err(transformError(call, errorText(change)));
 		}
 		if (change.write === undefined) return ok({ report: change.report, wrote: false });
 		const { write, userIds, metadata, report } = change;

@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
 import { MAY_TAKE_EFFECT } from "../util/causes";
+import { errorText } from "../util/errorText";
 import { healthMonitorOf } from "../util/healthMonitor";
 import { isBroken, reportBug } from "../util/invariant";
 import { Operation, retried } from "../util/operation";
@@ -240,7 +241,7 @@ export class Store {
 	private caught<R>(what: string, key: string, call: () => Result<R>): Result<R> {
 		const [isOk, answer] = pcall(call);
 		if (isOk && answer !== undefined) return answer;
-		return this.unsure(what, key, isOk ? "got no result from the backend" : `threw: ${answer}`);
+		return this.unsure(what, key, isOk ? "got no result from the backend" : `threw: ${errorText(answer)}`);
 	}
 
 	private unanswered(what: string, key: string, since: number): Err {

@@ -1,9 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { beginRun, endRun, failRun } from "../util/functionRun";
+import { runFunction } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
-import { NotReturned, noYield, Returned } from "../util/noYield";
+import { Ran } from "../util/noYield";
 import { resultOf } from "../util/promises";
 import { warnOnce } from "../util/warnings";
 import { draftOf, fold, Sources } from "./fold";
@@ -21,12 +21,10 @@ function edited(fill: Fill, data: object, platform: Platform): object {
 	return after;
 }
 
-function runFill(fill: Fill, data: object, platform: Platform): Returned<object> | NotReturned {
-	const run = beginRun(platform, "lenient", fill);
-	const ran = noYield(() => edited(fill, data, platform), platform.task.cancel);
-	if (ran.ok) endRun(run);
-	else failRun(run);
-	return ran;
+function runFill(fill: Fill, data: object, platform: Platform): Ran<object> {
+	return runFunction(platform, { role: "lenient", by: fill, keeps: (ran) => ran.ok, mayWrite: true }, () =>
+		edited(fill, data, platform),
+	);
 }
 
 /** Warns if `fill` is not idempotent. Called only in Studio. */

@@ -1,4 +1,14 @@
-import { Changes, collectsOf, HEARTBEAT, logWarning, perPlatform, Platform, useScanner, warnOnce } from "../frontEnd";
+import {
+	Changes,
+	collectsOf,
+	errorText,
+	HEARTBEAT,
+	logWarning,
+	perPlatform,
+	Platform,
+	useScanner,
+	warnOnce,
+} from "../frontEnd";
 
 /**
  * The share of the server's time that scanning all profiles may use, for scans before a save (`saves`) and before a
@@ -214,7 +224,7 @@ export class Scanner {
 					this.platform,
 					"background_error",
 					"Baton: a scan for changes threw, so one profile's latest changes were not picked up. " +
-						`Unless the line is in your own code, please report this: ${problem}`,
+						`Unless the line is in your own code, please report this: ${errorText(problem)}`,
 				);
 			costs.set(session, clock() - at);
 			pass.done += 1;

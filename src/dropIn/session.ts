@@ -1,15 +1,15 @@
 import {
-	beginRun,
 	Carried,
 	Checkpoint,
-	endRun,
-	failRun,
+	currentRun,
 	findRun,
 	FrontSession,
+	FunctionRun,
 	LateChanges,
-	noYield,
 	OpenRequests,
+	Ran,
 	Role,
+	runFunction,
 	running,
 	sameData,
 	SignalConnection,
@@ -444,17 +444,22 @@ export class Session implements Scanned {
 		const before = snapshots.peek(host);
 		this.checkOverwrites(before);
 		const checkpoint = new Checkpoint([data]);
-		const run = beginRun(platform, role, by);
-		run.coversDropIns = true;
-		const ran = noYield(() => change(data), platform.task.cancel, true);
+		const keeps = (ran: Ran<OpenRequests | undefined>): boolean => {
+			if (ran.ok && ran.value !== undefined) return true;
+			checkpoint.restore();
+			return false;
+		};
+		let run!: FunctionRun;
+		const ran = runFunction(platform, { role, by, keeps }, () => {
+			run = currentRun();
+			run.coversDropIns = true;
+			return change(data);
+		});
 		if (ran.ok && ran.value !== undefined) {
-			endRun(run);
 			snapshots.setRequests(ran.value);
 			this.overwrites.note({ what, by, cure: ESCROW_CURE }, before, snapshots.peek(host));
 			return onEscrow.fire(host.profile);
 		}
-		checkpoint.restore();
-		failRun(run);
 		// A send or commit that the step has spawned must fail, even if its edits of other profiles are kept.
 		run.failure = "undone";
 		valueOf(ran, `the function given to ${what}`, 0);

@@ -6,6 +6,7 @@ import { err, ok, Result } from "../result";
 import { OTHER_FORMAT } from "../session/writeSequence";
 import { Session } from "../session/session";
 import { followOutside } from "../util/deciding";
+import { errorText } from "../util/errorText";
 import { Waiter } from "../util/waiter";
 import { logWarning } from "../util/warnings";
 import {
@@ -216,7 +217,7 @@ export class EscrowCoordinator {
 		logWarning(
 			this.payers.parts.context.store.platform,
 			"escrow_step_failed",
-			unsettled(this.whereOf(payer), kind.name, step, tostring(problem)),
+			unsettled(this.whereOf(payer), kind.name, step, errorText(problem)),
 			this.whereOf(payer),
 		);
 		return false;

@@ -2,15 +2,19 @@ import { writableCopy } from "../data/copies";
 import { warnOfIgnoredData } from "../data/slips";
 import { err, ok, Result } from "../result";
 import { edited } from "../session/editing";
-import { beginRun, endRun, failRun } from "../util/functionRun";
+import { runFunction } from "../util/functionRun";
 import { noteCallSite } from "../util/gameLine";
-import { noYield } from "../util/noYield";
+import { Ran } from "../util/noYield";
 import { resultOf } from "../util/promises";
 import { failedDecide } from "./escrowErrors";
 import { warnOfBareDecline } from "./guardedSteps";
 import { validateValue, Kind, Steps } from "./kind";
 import { SharedKeys } from "./sharedKeys";
 import { Grant } from "./turn";
+
+function hasGranted(ran: Ran<Result<Grant | undefined>>): boolean {
+	return ran.ok && ran.value.success && ran.value.value !== undefined;
+}
 
 /** Creates the `Kind` for `Baton.escrow`, which runs the game's `decide` on the key that each request names. */
 export function keyKind(
@@ -42,10 +46,11 @@ export function keyKind(
 			: err(failedDecide(at, name, data.error.message));
 	};
 	const grantOf = (key: string, before: object, order: defined): Result<Grant | undefined> => {
-		const run = beginRun(platform, "edit", decide, gate.isStrict);
-		const ran = noYield(() => decideOn(key, before, order), platform.task.cancel, true);
-		if (ran.ok && ran.value.success && ran.value.value !== undefined) endRun(run);
-		else failRun(run);
+		const ran = runFunction(
+			platform,
+			{ role: "edit", by: decide, isStrict: gate.isStrict, keeps: hasGranted },
+			() => decideOn(key, before, order),
+		);
 		return ran.ok ? ran.value : err(failedDecide({ store: store.name, key }, name, ran.message));
 	};
 	return {

@@ -2,6 +2,7 @@ import { BatonError } from "../errors";
 import { Connection, Platform, ReceivedMessage } from "../platform/platform";
 import { Result, err, ok } from "../result";
 import { checkColon } from "../util/callStyle";
+import { errorText } from "../util/errorText";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
 import { awaitPublishTurn } from "./publishPace";
@@ -139,7 +140,11 @@ export class MessageDriver {
 	private deliver(topic: string, callback: (data: unknown, sent: number) => void, message: ReceivedMessage): void {
 		const [success, problem] = pcall(callback, message.Data, message.Sent);
 		if (!success)
-			logWarning(this.platform, "background_error", `Baton: the callback of topic "${topic}" threw: ${problem}`);
+			logWarning(
+				this.platform,
+				"background_error",
+				`Baton: the callback of topic "${topic}" threw: ${errorText(problem)}`,
+			);
 	}
 }
 

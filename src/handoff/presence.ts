@@ -1,5 +1,6 @@
 import { isMemoryFull } from "../backend/robloxErrors";
 import { reasonOf } from "../util/causes";
+import { errorText } from "../util/errorText";
 import { logWarning } from "../util/warnings";
 import { MemoryDriver, MemorySet } from "./memoryDriver";
 import { BatonError, signed } from "../errors";
@@ -116,7 +117,7 @@ export class Presence {
 		const isAnswered = isOk && answer.success;
 		if (isAnswered) this.answeredNumber = number;
 		if (this.isStopped()) this.isFailing = !isAnswered;
-		else this.answered(sent, isOk ? answer : err(new BatonError("roblox", tostring(answer))));
+		else this.answered(sent, isOk ? answer : err(new BatonError("roblox", errorText(answer))));
 		const told = isOk && answer.success ? answer.value : undefined;
 		this.lastAnswer = told;
 		if (told !== undefined && this.pace.lag() > 0) this.followUp(sent, number);

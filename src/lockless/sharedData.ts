@@ -6,8 +6,8 @@ import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
 import { Changes } from "../util/changes";
-import { afterRollback, asListeners, beginRun, endRun, failRun, onRollback, Role } from "../util/functionRun";
-import { NotReturned, noYield, Returned, valueOf } from "../util/noYield";
+import { afterRollback, asListeners, hasSucceeded, onRollback, Role, runFunction } from "../util/functionRun";
+import { Ran, valueOf } from "../util/noYield";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
 import { FLUSH } from "../util/timing";
@@ -200,20 +200,17 @@ export class SharedData<T extends object> implements CommitView {
 		change: Change<T>,
 		data: DeepReadonly<T>,
 		validate: (changed: unknown) => Result<DeepReadonly<T>>,
-	): Returned<Result<DeepReadonly<T>>> | NotReturned {
+	): Ran<Result<DeepReadonly<T>>> {
 		const { store, gate } = this.context;
 		const outer = this.isUpdating;
 		this.isUpdating = true;
-		const run = beginRun(store.platform, role, change, gate.isStrict);
-		const ran = noYield(
-			() => validate(resultOf(change, change(gate.forGame(data)))),
-			store.platform.task.cancel,
-			true,
+		const keeps = (ran: Ran<Result<DeepReadonly<T>>>): boolean => {
+			this.isUpdating = outer;
+			return hasSucceeded(ran);
+		};
+		return runFunction(store.platform, { role, by: change, isStrict: gate.isStrict, keeps }, () =>
+			validate(resultOf(change, change(gate.forGame(data)))),
 		);
-		this.isUpdating = outer;
-		if (ran.ok && ran.value.success) endRun(run);
-		else failRun(run);
-		return ran;
 	}
 
 	/** Dequeues the updates that `record` already includes, and warns of those that were dropped. */

@@ -6,6 +6,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
 import { checkDot } from "../util/callStyle";
+import { errorText } from "../util/errorText";
 import { noteCallSite, standingFor } from "../util/gameLine";
 import { checkOptions, isA } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
@@ -101,7 +102,7 @@ function announcer<T extends object>(what: string, driver: DataDriver<T>, option
 			if (isOk) return;
 			const text =
 				`Baton: onGranted threw for purchase ${receipt.PurchaseId}, which ` +
-				`is still granted. Fix that function: ${problem}`;
+				`is still granted. Fix that function: ${errorText(problem)}`;
 			logWarning(driver.platform, "callback_failed", text, { store: driver.name });
 		});
 	};
@@ -128,7 +129,7 @@ function isGranted<T extends object>(
 			"purchase_deferred",
 			signed(
 				`${what} is not granted yet. Roblox will ask again at the ` +
-					`player's next join or purchase. Cause: ${why}`,
+					`player's next join or purchase. Cause: ${errorText(why)}`,
 			),
 			{ store: driver.name },
 		);

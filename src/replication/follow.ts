@@ -2,6 +2,7 @@ import { DataDriver } from "../driver/dataDriver";
 import { isHere } from "../driver/isHere";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
+import { errorText } from "../util/errorText";
 import { checkOptions, Rules } from "../util/options";
 import { WarningCode } from "../util/warningCodes";
 import { logWarning } from "../util/warnings";
@@ -29,7 +30,7 @@ export function followProfiles<T extends object>(
 			// A user who rejoins quickly gets the same profile, with a new Player instance.
 			if (profile.player !== player) return;
 			const [isOk, problem] = pcall(show);
-			if (!isOk) complain(profile.key, tostring(problem));
+			if (!isOk) complain(profile.key, errorText(problem));
 		};
 		stops.set(player, OpenProfile.watch(profile, showNow));
 		showNow();

@@ -15,7 +15,7 @@ import {
 import { Platform } from "../platform/platform";
 import { checkDot } from "../util/callStyle";
 import { Checkpoint } from "../util/checkpoint";
-import { FunctionRun, running } from "../util/functionRun";
+import { currentRun, FunctionRun, running } from "../util/functionRun";
 import { standingFor } from "../util/gameLine";
 import { Closable, closeOpened, opened, Savepoint } from "../util/noYield";
 import { resultOf } from "../util/promises";
@@ -85,7 +85,7 @@ export interface EditCall {
 
 /**
  * Runs an edit on a draft of `data`, and returns the new data. Rethrows the errors of the edit's function, and throws
- * for its mistakes in a strict run. With an `owner`, call this inside a `FunctionRun` and `noYield`.
+ * for its mistakes in a strict run. With an `owner`, call this inside `runFunction`.
  */
 export function edited<D>(edit: Edit, data: D, call: EditCall): D {
 	const before = data as object;
@@ -127,7 +127,7 @@ function unownedDraft(draft: object): Closable {
 
 /**
  * Runs `call` on writable drafts of several profiles' data, and returns the new data of each. Returns false if `call`
- * returns false. Call this inside a `FunctionRun` and `noYield`.
+ * returns false. Call this inside `runFunction`.
  *
  * `owners` lists the open profiles in the same order, with false for each lockless one. Pass `fewest` to report if
  * `call` returns after changing fewer profiles than that, which suggests a missing `return false`.
@@ -149,7 +149,7 @@ export function editedTogether(
 	const returned = resultOf(edit.change, call(drafts));
 	closeOpened(openBefore);
 	if (returned === false) return false;
-	const run = running.run as FunctionRun;
+	const run = currentRun();
 	reportLostWrites(run, drafts);
 	const changed = all.map((data, index) => fold(drafts[index], data, sources));
 	const count = changed.filter((data, index) => data !== all[index]).size();

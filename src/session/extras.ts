@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { beginRun, endRun, findRun, FunctionRun, onRollback, running } from "../util/functionRun";
-import { NotReturned, noYield, Returned } from "../util/noYield";
+import { currentRun, findRun, FunctionRun, onRollback, runFunction, running } from "../util/functionRun";
+import { noYield, Ran } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
 import { resultOf } from "../util/promises";
 import { CommitSide } from "./commitSide";
@@ -80,25 +80,27 @@ export class Extras {
 	 * changes. Afterwards, keep those changes with {@link collect} and {@link join}, or discard them with
 	 * {@link undoLast}.
 	 */
-	public decide<R>(listed: ReadonlyArray<object>, decider: Decider, change: () => R): Returned<R> | NotReturned {
+	public decide<R>(listed: ReadonlyArray<object>, decider: Decider, change: () => R): Ran<R> {
 		const { platform } = this;
 		this.steps = [];
 		this.checks = [];
 		const afterWatch = tableWatchOf(platform).watch?.(this, listed, decider);
 		for (const { show, data } of this.guests) show?.(data);
-		const run: CommitRun = beginRun(
-			platform,
-			decider.isProduct ? "product" : "commit",
-			decider.by,
-			decider.isStrict,
-		);
-		run.extras = this;
-		run.coversDropIns = true;
-		this.run = run;
+		let run!: CommitRun;
 		this.undos.push(() => (run.failure = "undone"));
 		const undosBefore = this.undos.size();
-		const ran = noYield(() => resultOf(decider.by, change()), platform.task.cancel, true);
-		endRun(run);
+		const { by, isStrict, isProduct } = decider;
+		// The run keeps its edits even after a throw, because `undos` rolls them back.
+		const ran = runFunction(
+			platform,
+			{ role: isProduct ? "product" : "commit", by, isStrict, keeps: () => true },
+			() => {
+				run = this.run = currentRun();
+				run.extras = this;
+				run.coversDropIns = true;
+				return resultOf(by, change());
+			},
+		);
 		// While the function ran, `profile.data` showed its edits to profiles outside `listed`. Show their previous
 		// data again, since other code must not see those edits before it sees the commit's outcome.
 		for (const { show, side } of this.guests) show?.(side.live.latest);

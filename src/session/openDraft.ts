@@ -6,7 +6,7 @@ import { Platform } from "../platform/platform";
 import { DataGate } from "../record/dataGate";
 import { err, ok, Result } from "../result";
 import { Checkpoint } from "../util/checkpoint";
-import { beginRun, endRun, failRun, findRun, FunctionRun, isStrict, running } from "../util/functionRun";
+import { currentRun, findRun, FunctionRun, hasSucceeded, isStrict, runFunction, running } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
 import { Mistake, reportMistake } from "../util/mistakes";
 import { Closable, isUndoable, noYield, opened, Savepoint, valueOf } from "../util/noYield";
@@ -282,15 +282,15 @@ export class OpenDraft implements Closable {
 		body: (run: FunctionRun, checkpoint: Checkpoint) => Result<object>,
 	): Result<object> {
 		const { platform, gate, name } = this.host;
-		const run = beginRun(platform, "edit", by, gate.isStrict);
-		run.hasNestedCalls = true;
-		run.joined = this;
-		const checkpoint = run.savepoints!.get(this)!.tables;
-		const ran = noYield(() => body(run, checkpoint), platform.task.cancel, true);
-		if (ran.ok && ran.value.success) {
-			endRun(run);
-			watchReplaced(this.run, name, checkpoint.replaced());
-		} else failRun(run);
+		const ran = runFunction(platform, { role: "edit", by, isStrict: gate.isStrict, keeps: hasSucceeded }, () => {
+			const run = currentRun();
+			run.hasNestedCalls = true;
+			run.joined = this;
+			const checkpoint = run.savepoints!.get(this)!.tables;
+			const result = body(run, checkpoint);
+			if (result.success) watchReplaced(this.run, name, checkpoint.replaced());
+			return result;
+		});
 		return valueOf(ran, `the function given to ${what}`, 5);
 	}
 

@@ -5,17 +5,8 @@ import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { saveOutside, stayOutside } from "../util/deciding";
-import {
-	asListeners,
-	beginRun,
-	endRun,
-	failRun,
-	hasEditedOthers,
-	onRollback,
-	Role,
-	running,
-} from "../util/functionRun";
-import { isUndoable, noYield, opened, valueOf } from "../util/noYield";
+import { asListeners, hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
+import { isUndoable, noYield, opened, Ran, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
@@ -88,6 +79,11 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		// Run the watchers first. They update leaderstats, which the game's handlers may read.
 		for (const watcher of this.watchers) watcher();
 		this.onChanged.deliver();
+	};
+	/** Called when an update's function is over. Returns true if it has succeeded. */
+	private readonly endUpdate = (ran: Ran<Result<unknown>>): boolean => {
+		this.isUpdating = false;
+		return ran.ok && ran.value.success;
 	};
 
 	/** Returns the session behind a profile, or undefined if `value` is not a profile. Does not yield. */
@@ -310,10 +306,14 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		if (refusal !== undefined) return refusal;
 		this.isUpdating = true;
 		const before = this.staged() ?? this.session.live.latest;
-		const run = beginRun(store.platform, step?.role ?? "edit", by, gate.isStrict);
-		// Validate inside `noYield` too. Its thread is reused, so its stack has already grown large enough for deep
-		// data.
-		const ran = noYield(
+		const keeps =
+			step === undefined
+				? this.endUpdate
+				: (ran: Ran<Result<unknown>>): boolean => this.endUpdate(ran) && step.attach() !== undefined;
+		// Validate inside the run too. Its thread is reused, so its stack has already grown large enough for deep data.
+		const ran = runFunction(
+			store.platform,
+			{ role: step?.role ?? "edit", by, isStrict: gate.isStrict, keeps },
 			(): Result<DeepReadonly<T>> => {
 				const changed = change(gate.forGame(before));
 				this.isUpdating = false;
@@ -325,15 +325,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 					? ok(before)
 					: gate.validate(this.key, changed, before, attached, by);
 			},
-			store.platform.task.cancel,
-			true,
 		);
-		this.isUpdating = false;
-		if (ran.ok && ran.value.success && (step === undefined || step.attach() !== undefined)) {
-			endRun(run);
-			if (what === "profile.update" && isBlind(by))
-				this.blindUpdates.note(by, gate.forGame(before), gate.forGame(ran.value.value));
-		} else failRun(run);
+		if (what === "profile.update" && ran.ok && ran.value.success && isBlind(by))
+			this.blindUpdates.note(by, gate.forGame(before), gate.forGame(ran.value.value));
 		return this.take(ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4), before);
 	}
 

@@ -14,8 +14,8 @@ import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { beginRun, endRun, failRun, onRollback } from "../util/functionRun";
-import { noYield, valueOf } from "../util/noYield";
+import { onRollback, runFunction } from "../util/functionRun";
+import { valueOf } from "../util/noYield";
 import { resultOf } from "../util/promises";
 import { Participant } from "./participant";
 import { keptProblem } from "./txErrors";
@@ -117,16 +117,15 @@ export class Staging implements TransactionContext {
 		let joined: JoinedDraft | undefined;
 		const owners = [owner && watchingDrafts(owner, (draft) => (joined = draft))];
 		const { platform } = context.store;
-		const run = beginRun(platform, "edit", edit.change);
+		let isOverwritten = false as boolean;
+		const keeps = ({ ok }: { ok: boolean }): boolean => {
+			isOverwritten = this.staged.get(handle) !== staged;
+			return ok && !isOverwritten;
+		};
 		// The transaction's own guard against yields does not cover an async function, which runs in another thread.
-		const ran = noYield(
-			() => editedTogether(edit, [this.get(profile)], owners, call, platform),
-			platform.task.cancel,
-			true,
+		const ran = runFunction(platform, { role: "edit", by: edit.change, keeps }, () =>
+			editedTogether(edit, [this.get(profile)], owners, call, platform),
 		);
-		const isOverwritten = this.staged.get(handle) !== staged;
-		if (ran.ok && !isOverwritten) endRun(run);
-		else failRun(run);
 		const changed = valueOf(ran, "the function given to ctx.edit", 3);
 		if (isOverwritten) error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		joined?.linger();

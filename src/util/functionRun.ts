@@ -1,6 +1,8 @@
 import { Platform } from "../platform/platform";
+import { Result } from "../result";
 import { gameLine } from "./gameLine";
-import { Closable, opened, Savepoint } from "./noYield";
+import { reportBug } from "./invariant";
+import { Closable, closeOpened, noYield, opened, Ran, Savepoint, valueOf } from "./noYield";
 import { warnOnce } from "./warnings";
 
 /**
@@ -51,53 +53,88 @@ const undoLog = new Array<() => void>();
 /** Set during a rollback, to collect the callbacks of {@link afterRollback}. */
 let postponed: Array<() => void> | undefined;
 
-/** Begins a run. Call the game's function through `noYield`, and then {@link endRun} or {@link failRun}. */
-export function beginRun(platform: Platform, role: Role, by: Callback, hasStrictDriver = false): FunctionRun {
-	const parent = running.run || undefined;
-	const run: FunctionRun = {
-		platform,
-		role,
-		by,
-		caller: coroutine.running(),
-		parent,
-		mark: undoLog.size(),
-		hasStrictDriver,
-		hasNestedCalls: false,
-	};
-	if (parent !== undefined && role === "edit") {
-		// The function can write to the enclosing drafts without calling Baton, so the undo log cannot cover them.
-		run.savepoints = new Map();
-		for (const draft of opened) {
-			const savepoint = draft.savepoint();
-			if (savepoint !== undefined) run.savepoints.set(draft, savepoint);
-		}
-	}
-	running.run = run;
-	return run;
+/** How {@link runFunction} runs a function. */
+export interface RunRules<R> {
+	readonly role: Role;
+	/** The game's function, for messages. */
+	readonly by: Callback;
+	/** True if the function's driver has the option `strict`. */
+	readonly isStrict?: boolean;
+	/** Called once the function is over, before any rollback. Returns true to keep its edits. */
+	readonly keeps: (ran: Ran<R>) => boolean;
+	/** Lets the function itself start calls that write (rule E25). */
+	readonly mayWrite?: boolean;
+	readonly schedule?: (announce: () => void) => unknown;
 }
 
-/** Ends a run and keeps its edits. An enclosing run can still roll them back. */
-export function endRun({ parent }: FunctionRun): void {
-	running.run = parent ?? false;
-	if (parent === undefined && !undoLog.isEmpty()) undoLog.clear();
+/** The {@link RunRules.keeps} of a function that returns a `Result`. */
+export function hasSucceeded(ran: Ran<Result<unknown>>): boolean {
+	return ran.ok && ran.value.success;
 }
 
 /**
- * Ends a run whose own changes are discarded, and rolls back its edits of other profiles. Without `strict` or nested
- * calls it keeps them and warns, since released games may rely on that. `schedule` can delay the listeners.
+ * Runs `body`, which calls a function of the game, and then keeps or rolls back its edits of other profiles. The run
+ * ends however `body` does. Does not yield or throw.
  */
-export function failRun(run: FunctionRun, schedule = (announce: () => void): unknown => announce()): void {
+export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () => R): Ran<R> {
+	const outer = running.run;
+	const run: FunctionRun = {
+		platform,
+		role: rules.role,
+		by: rules.by,
+		caller: coroutine.running(),
+		parent: outer === false ? undefined : outer,
+		mark: undoLog.size(),
+		hasStrictDriver: rules.isStrict === true,
+		hasNestedCalls: false,
+	};
+	// The function can write to the enclosing drafts without calling Baton, so the undo log cannot cover them.
+	if (outer !== false && run.role === "edit") run.savepoints = saveDrafts();
+	running.run = run;
+	const ran = noYield(body, platform.task.cancel, !rules.mayWrite);
+	running.run = outer;
+	if (!rules.keeps(ran)) failRun(run, rules.schedule);
+	if (outer === false && undoLog.size() + opened.size() > 0) clearStack(run);
+	return ran;
+}
+
+/** Returns the innermost run. Call this inside the `body` of {@link runFunction}. */
+export function currentRun(): FunctionRun {
+	return running.run as FunctionRun;
+}
+
+function saveDrafts(): Map<Closable, Savepoint> {
+	const savepoints = new Map<Closable, Savepoint>();
+	for (const draft of opened) {
+		const savepoint = draft.savepoint();
+		if (savepoint !== undefined) savepoints.set(draft, savepoint);
+	}
+	return savepoints;
+}
+
+/**
+ * Drops the undo log of an outermost run, and asserts that nothing has outlived this run or the previous one. It does
+ * not throw, because the run's edits of other profiles are already kept.
+ */
+function clearStack({ platform, mark }: FunctionRun): void {
+	if (mark > 0 || !opened.isEmpty()) reportBug(platform, "a draft or an undo entry has outlived the outermost run");
+	closeOpened(0);
+	undoLog.clear();
+}
+
+/**
+ * Rolls back a failed run's edits of other profiles. Without `strict` or nested calls it keeps them and warns, since
+ * released games may rely on that.
+ */
+function failRun(run: FunctionRun, schedule = (announce: () => void): unknown => announce()): void {
 	if (!run.hasNestedCalls && !isStrict(run)) {
 		run.failure = "kept";
-		const hasEdits = hasEditedOthers(run);
-		endRun(run);
-		if (hasEdits) warnOfKeptEdits(run);
+		if (hasEditedOthers(run)) warnOfKeptEdits(run);
 		return;
 	}
 	run.failure = "undone";
 	const undos = new Array<() => void>();
 	while (undoLog.size() > run.mark) undos.push(undoLog.pop()!);
-	endRun(run);
 	run.savepoints?.forEach(({ restore }) => restore());
 	const [outer, announcements] = [postponed, new Array<() => void>()];
 	postponed = announcements;
@@ -138,9 +175,11 @@ export function afterRollback(announce: () => void): void {
 /** Calls `fire`, which runs listeners, so that their reads are not mistaken for those of the running function. */
 export function asListeners(fire: () => void): void {
 	if (running.run === false) return fire();
-	const run = beginRun(running.run.platform, "listener", fire);
-	fire();
-	endRun(run);
+	valueOf(
+		runFunction(running.run.platform, { role: "listener", by: fire, keeps: () => true }, fire),
+		"a listener",
+		0,
+	);
 }
 
 /** Returns the innermost run that `matches`, among `from` and the runs around it. */

@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { errorText } from "./errorText";
 import { warnOnce } from "./warnings";
 
 /**
@@ -13,7 +14,7 @@ export function invariant(holds: boolean, what: string): asserts holds {
 
 /** Returns true if a thrown value or error message comes from `invariant`. Pure. */
 export function isBroken(problem: unknown): boolean {
-	return tostring(problem).find(BROKEN, 1, true)[0] !== undefined;
+	return errorText(problem).find(BROKEN, 1, true)[0] !== undefined;
 }
 
 /** Warns of a bug in Baton, once per server. In the emulator, this warning fails the test. Does not yield. */

@@ -1,4 +1,5 @@
 import { Checkpoint } from "./checkpoint";
+import { errorText } from "./errorText";
 
 /** A call that returned. */
 export interface Returned<T> {
@@ -17,6 +18,8 @@ export interface NotReturned {
 	/** Where in the callback it threw or yielded. */
 	readonly traceback: string;
 }
+
+export type Ran<T> = Returned<T> | NotReturned;
 
 /** Matches Luau's error for a write to a frozen table, so that advice can be appended. */
 const READONLY = "attempt to modify a readonly table$";
@@ -80,11 +83,7 @@ function takeWanted(): () => unknown {
  * @param cancel Ends a thread that yielded. Pass `platform.task.cancel` if a platform is available.
  * @param canUndo What {@link isUndoable} returns inside the callback.
  */
-export function noYield<T>(
-	callback: () => T,
-	cancel?: (thread: thread) => void,
-	canUndo = false,
-): Returned<T> | NotReturned {
+export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void, canUndo = false): Ran<T> {
 	let thread = idle.pop() ?? coroutine.create(runEach);
 	const outer = undoable;
 	const openBefore = opened.size();
@@ -101,7 +100,7 @@ export function noYield<T>(
 	if (opened.size() > openBefore) closeOpened(openBefore);
 	if (!isOk) {
 		const thrown = typeIs(sign, "string") ? sign.gsub(READONLY, `%0${READONLY_CURE}`)[0] : sign;
-		return { ok: false, yielded: false, message: tostring(thrown), thrown, traceback: traceOf(thread) };
+		return { ok: false, yielded: false, message: errorText(thrown), thrown, traceback: traceOf(thread) };
 	}
 	if (sign === DONE) {
 		idle.push(thread);
@@ -117,7 +116,7 @@ export function noYield<T>(
  * Returns a callback's value, rethrows its error, or throws if it yielded. `what` names the callback, as in
  * `the function given to profile.update`. `level` is passed to `error`.
  */
-export function valueOf<T>(ran: Returned<T> | NotReturned, what: string, level: number): T {
+export function valueOf<T>(ran: Ran<T>, what: string, level: number): T {
 	if (ran.ok) return ran.value;
 	if (ran.yielded)
 		error(

@@ -1,3 +1,4 @@
+import { errorText } from "./errorText";
 import { findRun, FunctionRun, isStrict, running } from "./functionRun";
 import { gameLine, noteCallSite } from "./gameLine";
 import { Mistake, reportMistake } from "./mistakes";
@@ -68,7 +69,7 @@ export function resultOf<R>(by: Callback, returned: R, keepsDraft = false): R {
 	reportMistake(run, {
 		code: "promise_rejected",
 		problem: `${author} returned a rejected Promise`,
-		effect: `What it had written to its draft is kept. The error was: ${value}`,
+		effect: `What it had written to its draft is kept. The error was: ${errorText(value)}`,
 		fix: "Fix that error, or check before you write",
 	});
 	return returned;

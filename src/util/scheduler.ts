@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { checkColon } from "./callStyle";
+import { errorText } from "./errorText";
 import { logWarning } from "./warnings";
 
 /**
@@ -184,7 +185,7 @@ export class Scheduler implements SchedulerLike {
 					this.platform,
 					"background_error",
 					`Baton: job "${job.name}" threw, and runs again as scheduled. Unless the ` +
-						`line is in your own code, please report this: ${problem}`,
+						`line is in your own code, please report this: ${errorText(problem)}`,
 				);
 		});
 	}

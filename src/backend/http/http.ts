@@ -2,6 +2,7 @@ import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { Result, err, ok } from "../../result";
 import { checkDot } from "../../util/callStyle";
+import { errorText } from "../../util/errorText";
 import { pauseAfter } from "../../util/retry";
 import { Waiter } from "../../util/waiter";
 import { Answer, Backend, ReadRecord, RecordVersion, Transform } from "../backend";
@@ -111,7 +112,7 @@ class HttpBackend implements Backend {
 		if (got.kind !== "done") return got;
 		const { record, precondition } = got.value;
 		const [decided, change] = pcall(() => transform(record?.value, record?.info));
-		if (!decided) return { kind: "failed", error: transformError(call, tostring(change)) };
+		if (!decided) return { kind: "failed", error: transformError(call, errorText(change)) };
 		if (change.write === undefined) {
 			const { report } = change;
 			return { kind: "done", value: { report, wrote: false, mayHaveWritten: sent.isUnanswered } };

@@ -2,8 +2,8 @@ import { storedSize } from "../../backend/throughput";
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { err, ok, Result } from "../../result";
-import { beginRun, endRun, failRun } from "../../util/functionRun";
-import { NotReturned, noYield, Returned } from "../../util/noYield";
+import { hasSucceeded, runFunction } from "../../util/functionRun";
+import { Ran } from "../../util/noYield";
 import { DataGate, GatedData } from "../dataGate";
 import { DeepReadonly } from "../../data/deepReadonly";
 import { Validator } from "../../data/check/storable";
@@ -157,20 +157,13 @@ export class MessageRules<T extends object> {
 		value: unknown,
 		validate: (changed: object) => Result<R>,
 		recipient?: object,
-	): Returned<Result<R>> | NotReturned {
-		const { platform } = this;
-		const run = beginRun(platform, "lenient", kind);
+	): Ran<Result<R>> {
 		// Pass a copy of the value, since the handler may put it into its draft and change it, and may run again.
-		const ran = noYield(
+		return runFunction(
+			this.platform,
+			{ role: "lenient", by: kind, keeps: hasSucceeded, schedule: this.platform.task.defer },
 			() => validate(kind(this.gate.forGame(data), writableCopy(value), recipient)),
-			platform.task.cancel,
-			true,
 		);
-		if (ran.ok && ran.value.success) endRun(run);
-		// Defer the listeners of a rollback. They may edit the recipient, which the other messages' result would
-		// overwrite.
-		else failRun(run, platform.task.defer);
-		return ran;
 	}
 
 	private kindOf(message: StoredMessage): Apply | undefined {
