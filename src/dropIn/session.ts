@@ -2,6 +2,7 @@ import {
 	Carried,
 	Checkpoint,
 	currentRun,
+	deliverPending,
 	findRun,
 	FrontSession,
 	FunctionRun,
@@ -458,8 +459,10 @@ export class Session implements Scanned {
 		if (ran.ok && ran.value !== undefined) {
 			snapshots.setRequests(ran.value);
 			this.overwrites.note({ what, by, cure: ESCROW_CURE }, before, snapshots.peek(host));
-			return onEscrow.fire(host.profile);
+			onEscrow.fire(host.profile);
+			return deliverPending();
 		}
+		deliverPending();
 		// A send or commit that the step has spawned must fail, even if its edits of other profiles are kept.
 		run.failure = "undone";
 		valueOf(ran, `the function given to ${what}`, 0);

@@ -48,7 +48,7 @@ function driverPayer(parts: DriverParts<object>, session: Session<object>): Paye
 				session.profile,
 				what,
 				(data) => {
-					const owner = OpenProfile.ownerOf(session.profile) || undefined;
+					const owner = OpenProfile.ownerOf(session.profile);
 					const after = edited({ change: (draft) => (CKEscrow = change(draft)) }, data, { owner });
 					if (CKEscrow === undefined) return data;
 					// Fill in missing fields, since an older version of the game may have made the order or the answer.

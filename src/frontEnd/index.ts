@@ -52,6 +52,7 @@ export { gameLine, noteCallSite } from "../util/gameLine";
 export { Ran, valueOf } from "../util/noYield";
 export { Operation, retried } from "../util/operation";
 export { inOwnThread } from "../util/ownThread";
+export { deliverPending } from "../util/pendingEvents";
 export { perPlatform } from "../util/perPlatform";
 export { doubling, pauseAfter } from "../util/retry";
 export { sameData } from "../util/sameData";

@@ -39,6 +39,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		if (userIds !== shared.userIds) for (const handle of shared.handles.all) handle.userIds = userIds;
 		shared.userIds = userIds;
 		shared.handles.add(this);
+		shared.drafts.redirect(this);
 	}
 
 	public fetch(): Result<DeepReadonly<T>> {
@@ -51,6 +52,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		checkColon(this, LocklessHandle);
 		const update = updateFor(readEdit("profile.edit", change, path), {
 			platform: this.shared.context.store.platform,
+			owner: this.shared.drafts,
 			onResult: checkEditResult,
 		});
 		const closed = this.closedError();

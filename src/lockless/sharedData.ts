@@ -6,14 +6,16 @@ import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
 import { Changes } from "../util/changes";
-import { afterRollback, asListeners, hasSucceeded, onRollback, Role, runFunction } from "../util/functionRun";
+import { afterRollback, hasSucceeded, onRollback, Role, runFunction, running } from "../util/functionRun";
 import { Ran, valueOf } from "../util/noYield";
+import { deliverPending, events } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
 import { FLUSH } from "../util/timing";
 import { WarningCode } from "../util/warningCodes";
 import { logWarning, warnOnce } from "../util/warnings";
 import { HandleSet } from "./handleSet";
+import { LocklessDrafts } from "./locklessDrafts";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
 
@@ -28,6 +30,7 @@ export class SharedData<T extends object> implements CommitView {
 	public data?: DeepReadonly<T>;
 	public commit?: Commit;
 	public readonly handles = new HandleSet<T>();
+	public readonly drafts: LocklessDrafts<T>;
 	/** The id of this open profile in the record's `Meta.Flushed`. */
 	protected readonly writer: string;
 	protected readonly updates: UpdateQueue<T>;
@@ -52,6 +55,7 @@ export class SharedData<T extends object> implements CommitView {
 		public readonly key: string,
 	) {
 		this.writer = context.store.platform.http.GenerateGUID(false);
+		this.drafts = new LocklessDrafts(context.gate, key, this.handles);
 		this.updates = new UpdateQueue(this.writer);
 		this.changes = new Changes(context.store.platform);
 	}
@@ -72,14 +76,15 @@ export class SharedData<T extends object> implements CommitView {
 		if (!isBase) this.replay();
 	}
 
-	public announce(): void {
+	/** `isEarlier` is as in `OpenProfile.announce`. */
+	public announce(isEarlier?: boolean): void {
 		const { data, told } = this;
 		this.told = data;
-		if (data === told) return;
+		if (data === told || (events.isMuted && !isEarlier)) return;
 		const heard = this.handles.heard();
-		for (const handle of heard) handle.onChanged.enqueue(data!, told);
+		for (const handle of heard) handle.onChanged.enqueue(!isEarlier && running.run, [data!, told]);
 		// The handles share one queue, so this reaches the listeners of all.
-		asListeners(() => heard[0]?.onChanged.deliver());
+		heard[0]?.onChanged.deliver();
 	}
 
 	public hasEditsOnTop(): boolean {
@@ -105,15 +110,18 @@ export class SharedData<T extends object> implements CommitView {
 			const closed = closedError();
 			return closed !== undefined ? err(closed) : gate.validate(this.key, changed, before, undefined, change);
 		});
+		if (ran.ok && ran.value.success) {
+			gate.noteUpdate(ran.value.value, before);
+			if (running.run) this.announce(true);
+			// Queue even an update that changed nothing, since it may change newer stored data.
+			this.push(change);
+			if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
+			this.setData(ran.value.value);
+			this.announce();
+		}
+		deliverPending();
 		const validated = valueOf(ran, `the function given to ${what}`, 5);
-		if (!validated.success) return err(gate.refusals.report(validated.error));
-		gate.noteUpdate(validated.value, before);
-		// Queue even an update that changed nothing, since it may change newer stored data.
-		this.push(change);
-		if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
-		this.setData(validated.value);
-		this.announce();
-		return ok(undefined);
+		return validated.success ? ok(undefined) : err(gate.refusals.report(validated.error));
 	}
 
 	private push(change: Change<T>): void {

@@ -16,7 +16,7 @@ export function runProduct(by: Callback, buyer: object, data: object, receipt: R
 	const extras = extrasOf(context.store.platform)!;
 	let returned: unknown;
 	const after = changedBy(by, data, {
-		owner: OpenProfile.ownerOf(buyer) || undefined,
+		owner: OpenProfile.ownerOf(buyer),
 		second: receipt,
 		onResult: ({ platform }, result) => {
 			returned = result.returned;

@@ -37,13 +37,16 @@ export interface Edit {
 	readonly keys?: ReadonlyArray<defined>;
 }
 
+/** Returns what a running transaction has made of a profile's data, or undefined if it has not changed it. */
+export type StagedData = () => object | undefined;
+
 /** The members of `OpenDraft` that messages and transactions use. */
 export interface JoinedDraft {
 	onJoin?: () => void;
-	linger(): void;
+	linger(staged: StagedData): void;
 }
 
-/** A profile that can redirect its edits to a draft, while a function of the game is changing that draft. */
+/** A profile that can redirect its calls to a draft, while a function of the game is changing that draft. */
 export interface DraftOwner {
 	/** Redirects those calls to `draft`, a writable copy of `base`, until `closeOpened` closes it. Does not yield. */
 	openDraft(draft: object, base: object, sources: Sources): JoinedDraft;
@@ -114,14 +117,16 @@ export function checkEditResult(run: FunctionRun, result: DraftResult): void {
 }
 
 /** A draft that takes no nested calls, such as a lockless profile's. A failed inner edit must still restore it. */
-function unownedDraft(draft: object): Closable {
+export function unownedDraft(draft: object, onClose?: () => void): Closable {
 	return {
 		tables: draft,
 		savepoint(): Savepoint {
 			const tables = new Checkpoint([draft], true);
 			return { tables, restore: () => tables.restore() };
 		},
-		close(): void {},
+		close(): void {
+			onClose?.();
+		},
 	};
 }
 
@@ -129,13 +134,13 @@ function unownedDraft(draft: object): Closable {
  * Runs `call` on writable drafts of several profiles' data, and returns the new data of each. Returns false if `call`
  * returns false. Call this inside `runFunction`.
  *
- * `owners` lists the open profiles in the same order, with false for each lockless one. Pass `fewest` to report if
- * `call` returns after changing fewer profiles than that, which suggests a missing `return false`.
+ * `owners` lists the profiles in the same order. Pass `fewest` to report if `call` returns after changing fewer
+ * profiles than that, which suggests a missing `return false`.
  */
 export function editedTogether(
 	edit: Edit,
 	all: ReadonlyArray<object>,
-	owners: ReadonlyArray<DraftOwner | false>,
+	owners: ReadonlyArray<DraftOwner>,
 	call: (drafts: Array<object>) => unknown,
 	platform: Platform,
 	fewest?: number,
@@ -143,9 +148,7 @@ export function editedTogether(
 	const sources: Sources = new Map();
 	const drafts = all.map((data) => draftFor(edit, data, sources));
 	const openBefore = opened.size();
-	owners.forEach((owner, index) =>
-		owner ? owner.openDraft(drafts[index], all[index], sources) : opened.push(unownedDraft(drafts[index])),
-	);
+	owners.forEach((owner, index) => owner.openDraft(drafts[index], all[index], sources));
 	const returned = resultOf(edit.change, call(drafts));
 	closeOpened(openBefore);
 	if (returned === false) return false;
@@ -242,11 +245,7 @@ export function forMessage(
 /**
  * Adapts the function of a trade. If {@link editing} created it, it gets two drafts. Any other is returned unchanged.
  */
-export function forPair<F extends Callback>(
-	change: F,
-	owners: ReadonlyArray<DraftOwner | false>,
-	platform: Platform,
-): F {
+export function forPair<F extends Callback>(change: F, owners: ReadonlyArray<DraftOwner>, platform: Platform): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
 	return standingFor(change, (a: object, b: object) =>
@@ -258,11 +257,7 @@ export function forPair<F extends Callback>(
  * Adapts the function of `driver.transaction`. If {@link editing} created it, it gets an array of drafts. Any other is
  * returned unchanged.
  */
-export function forList<F extends Callback>(
-	change: F,
-	owners: ReadonlyArray<DraftOwner | false>,
-	platform: Platform,
-): F {
+export function forList<F extends Callback>(change: F, owners: ReadonlyArray<DraftOwner>, platform: Platform): F {
 	const edit = wrapped.get(change);
 	if (edit === undefined) return change;
 	return ((all: ReadonlyArray<object>) => editedTogether(edit, all, owners, edit.change, platform, 1)) as F;

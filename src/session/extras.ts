@@ -1,6 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { currentRun, findRun, FunctionRun, onRollback, runFunction, running } from "../util/functionRun";
+import { currentRun, findRun, FunctionRun, onRollback, rollBack, runFunction, running } from "../util/functionRun";
 import { noYield, Ran } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
 import { resultOf } from "../util/promises";
@@ -216,7 +216,7 @@ export class Extras {
 
 	/** Rolls back the last function, unless {@link join} has kept its changes. */
 	public undoLast(): void {
-		this.undoTo(this.kept);
+		rollBack(this.platform, () => this.undoTo(this.kept));
 	}
 
 	private undoTo(count: number): void {

@@ -6,15 +6,24 @@ import { Platform } from "../platform/platform";
 import { DataGate } from "../record/dataGate";
 import { err, ok, Result } from "../result";
 import { Checkpoint } from "../util/checkpoint";
-import { currentRun, findRun, FunctionRun, hasSucceeded, isStrict, runFunction, running } from "../util/functionRun";
-import { gameLine } from "../util/gameLine";
-import { Mistake, reportMistake } from "../util/mistakes";
-import { Closable, isUndoable, noYield, opened, Savepoint, valueOf } from "../util/noYield";
-import { reportIfAsync, resultOf } from "../util/promises";
+import {
+	currentRun,
+	findRun,
+	FunctionRun,
+	hasSucceeded,
+	isInStrictCommit,
+	runFunction,
+	running,
+} from "../util/functionRun";
+import { gameLine, noteCallSite } from "../util/gameLine";
+import { reportMistake } from "../util/mistakes";
+import { Closable, noYield, opened, Savepoint, valueOf } from "../util/noYield";
+import { deliverPending } from "../util/pendingEvents";
+import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
 import { BlindUpdates, isBlind } from "./blindUpdates";
 import { DataField } from "./dataField";
-import { checkEditResult, Edit } from "./editing";
+import { checkEditResult, Edit, StagedData } from "./editing";
 import { FieldChange } from "./fields";
 import { DraftRun, noteStored, reportReverted, watchReplaced } from "./lostWrites";
 import { ProfileName } from "./profileErrors";
@@ -23,7 +32,7 @@ type Table = Map<defined, unknown>;
 
 /**
  * Limits the cost of the `stale_read` warning, whose check compares the whole draft on each read of `profile.data`.
- * After this many tables have been compared, only reads 1, 2, 4, 8 and so on are checked, unless they would throw.
+ * After this many tables have been compared, only reads 1, 2, 4, 8 and so on are checked.
  */
 const MAX_COMPARED_TABLES = 50000;
 
@@ -62,13 +71,14 @@ export class OpenDraft implements Closable {
 	public readonly tables!: object;
 	private readonly base!: object;
 	private readonly sources!: Sources;
-	/**
-	 * What `profile.data` returns: a frozen copy of the draft, made after the last nested call. False before the
-	 * first one.
-	 */
+	/** A frozen copy of the draft, made after the last nested call. False before the first one. */
 	private snapshot!: object | false;
+	/** What `profile.data` last returned, if it was read since the last nested call. */
+	private lastRead?: object;
+	/** Set by {@link linger}. */
+	private staged?: StagedData;
 	/**
-	 * Extends `sources` with the tables of `snapshot`. Unchanged items thus keep their identity between nested calls,
+	 * Extends `sources` with the tables that the game was last shown. Unchanged items thus keep their identity,
 	 * which a helper needs to find an item of `profile.data` in the argument of `update`.
 	 */
 	private snapshotSources?: Sources;
@@ -111,7 +121,8 @@ export class OpenDraft implements Closable {
 	 * Reopens a closed draft for reads of `profile.data` only, until the transaction's function returns. That function
 	 * may read `profile.data` between its calls of `ctx.edit`, each of which closes its draft.
 	 */
-	public linger(): void {
+	public linger(staged: StagedData): void {
+		this.staged = staged;
 		this.takesCalls = false;
 		this.host.setDraft(this);
 		opened.push(this);
@@ -123,12 +134,12 @@ export class OpenDraft implements Closable {
 
 	public savepoint(): Savepoint | undefined {
 		if (!this.takesCalls) return undefined;
-		const { snapshot, hasDirectWrites, blindResult, run } = this;
+		const { snapshot, lastRead, hasDirectWrites, blindResult, run } = this;
 		const { replaced } = run;
 		const tables = new Checkpoint([this.tables], true);
 		const restore = (): void => {
 			tables.restore();
-			this.setSnapshot(snapshot);
+			this.setSnapshot(snapshot, lastRead);
 			this.blindResult = blindResult;
 			this.hasDirectWrites = hasDirectWrites;
 			run.replaced = replaced;
@@ -142,30 +153,39 @@ export class OpenDraft implements Closable {
 	}
 
 	/**
-	 * Returns the value of `profile.data` while the draft is open. If that lacks changes that the outer function has
-	 * written to the draft, it warns, or throws in a strict run.
+	 * Returns the value of `profile.data` while the draft is open. With `strict`, that is a frozen copy of the draft.
+	 * Otherwise it lacks the direct writes since the last nested call, which released games may rely on.
 	 */
 	public read(): object {
-		const { run } = this;
-		// A listener cannot reach the draft, and a product or a lenient function must still deliver its goods.
-		const role = findRun(running.run, (each) => each === run || each.role !== "edit")?.role;
-		const mayThrow = (role === "edit" || role === "commit") && isStrict(run);
+		const { host, staged } = this;
+		if (!host.gate.isStrict && !isInStrictCommit(this.run)) {
+			this.warnIfStale();
+			return (this.lastRead = this.shown());
+		}
+		if (staged !== undefined) return staged() ?? host.shown.data;
+		this.lastRead ??= this.snapshot || host.shown.data;
+		if (!sameData(this.lastRead, this.tables)) {
+			const data = this.folded();
+			const previewed = this.preview(data);
+			this.setSnapshot(this.snapshot, previewed.success ? previewed.value : data);
+		}
+		return this.lastRead;
+	}
+
+	private warnIfStale(): void {
 		this.reads ??= { count: 0, maxChecked: MAX_COMPARED_TABLES / this.sources.size() };
 		const count = ++this.reads.count;
-		const isChecked = mayThrow || count <= this.reads.maxChecked || (count & (count - 1)) === 0;
-		if (isChecked && !sameData(this.shown(), this.tables)) {
-			const mistake: Mistake = {
-				code: "stale_read",
-				problem: `profile.data at ${gameLine()} does not show what the running function has written to its draft`,
-				effect: "A check can then see coins that are already spent",
-				fix: "Read the draft, or write with increment, set or a nested edit",
-				subject: this.host.name,
-			};
-			// Another thread may be a listener of one of the game's own signals.
-			reportMistake(run, mistake, mayThrow && isUndoable());
-			if (mayThrow) reportIfAsync(running.run as FunctionRun, mistake);
-		}
-		return this.shown();
+		const isChecked = count <= this.reads.maxChecked || (count & (count - 1)) === 0;
+		if (!isChecked || sameData(this.shown(), this.tables)) return;
+		const run = findRun(running.run, ({ joined }) => joined === this) ?? this.run;
+		noteCallSite(run.by, run.caller);
+		reportMistake(run, {
+			code: "stale_read",
+			problem: `profile.data at ${gameLine()} does not show the writes to the draft of the function at ${gameLine(run.by)}`,
+			effect: "A check can then see coins that are already spent",
+			fix: "Set the driver option strict, read the draft, or write with increment, set or a nested edit",
+			subject: this.host.name,
+		});
 	}
 
 	/** Runs a nested `increment` or `set`. Errors: `invalid_data`. */
@@ -252,10 +272,11 @@ export class OpenDraft implements Closable {
 	/** Reports what a nested `update` without parameters overwrites by replacing `before` with `after`. */
 	private checkBlindUpdate(run: FunctionRun, before: object, after: object): void {
 		const { name, shown, blindUpdates } = this.host;
-		reportReverted(run, name, this.blindResult ?? shown.data, before, after);
+		// An update that was built from a fresh read may restore an old value on purpose.
+		if (this.lastRead === undefined) reportReverted(run, name, this.blindResult ?? shown.data, before, after);
 		this.blindResult = after;
 		// The earlier nested calls of a commit or message are a part of its change.
-		blindUpdates.isOutdated ||= findRun(run, ({ role }) => role !== "edit" && role !== "listener") !== undefined;
+		blindUpdates.isOutdated ||= findRun(run, ({ role }) => role !== "edit") !== undefined;
 		blindUpdates.note(run.by, before, after);
 	}
 
@@ -291,6 +312,7 @@ export class OpenDraft implements Closable {
 			if (result.success) watchReplaced(this.run, name, checkpoint.replaced());
 			return result;
 		});
+		deliverPending();
 		return valueOf(ran, `the function given to ${what}`, 5);
 	}
 
@@ -313,11 +335,12 @@ export class OpenDraft implements Closable {
 		return ok(snapshot);
 	}
 
-	private setSnapshot(snapshot: object | false): void {
+	private setSnapshot(snapshot: object | false, lastRead?: object): void {
 		this.snapshot = snapshot;
+		this.lastRead = lastRead;
 		this.snapshotSources ??= setmetatable(new Map<object, object>(), { __index: this.sources as never });
 		// A snapshot that is not frozen is unstorable, and may have a cycle.
-		const frozen = snapshot || this.base;
+		const frozen = lastRead ?? (snapshot || this.base);
 		if (table.isfrozen(frozen)) pairTables(this.tables, frozen, this.snapshotSources);
 	}
 

@@ -5,9 +5,10 @@ import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { saveOutside, stayOutside } from "../util/deciding";
-import { asListeners, hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
+import { hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
 import { isUndoable, noYield, opened, Ran, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
+import { deliverPending, events } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
 import { Signal } from "../util/signal";
@@ -75,11 +76,6 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	private told: DeepReadonly<T>;
 	private watchers: ReadonlyArray<() => void> = [];
 	private releasingHandlers: ReadonlyArray<(profile: Profile<T>) => void> = [];
-	private readonly runListeners = (): void => {
-		// Run the watchers first. They update leaderstats, which the game's handlers may read.
-		for (const watcher of this.watchers) watcher();
-		this.onChanged.deliver();
-	};
 	/** Called when an update's function is over. Returns true if it has succeeded. */
 	private readonly endUpdate = (ran: Ran<Result<unknown>>): boolean => {
 		this.isUpdating = false;
@@ -98,9 +94,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		return value instanceof OpenProfile ? (value as OpenProfile<D>).session.commits : undefined;
 	}
 
-	/** Returns `value` if it is a session-locked profile, and false otherwise. Does not yield. */
-	public static ownerOf(value: unknown): DraftOwner | false {
-		return value instanceof OpenProfile && (value as OpenProfile<object>);
+	/** Returns the owner of a session-locked profile's drafts. Does not yield. */
+	public static ownerOf(profile: object): DraftOwner {
+		return profile as OpenProfile<object>;
 	}
 
 	/**
@@ -328,7 +324,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		);
 		if (what === "profile.update" && ran.ok && ran.value.success && isBlind(by))
 			this.blindUpdates.note(by, gate.forGame(before), gate.forGame(ran.value.value));
-		return this.take(ran.ok ? ran.value : valueOf<never>(ran, `the function given to ${what}`, 4), before);
+		const result = ran.ok && this.take(ran.value, before);
+		if (!events.pending.isEmpty()) deliverPending();
+		return result || valueOf(ran, `the function given to ${what}`, 4);
 	}
 
 	/** Applies validated data to the profile, or reports the validation error. */
@@ -360,6 +358,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const undo = (): unknown => this.session.editError() ?? live.revert(before);
 		if (extras !== undefined) extras.onUndo(undo);
 		else onRollback(undo);
+		this.announce(true);
 		live.change(data);
 	}
 
@@ -393,17 +392,22 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		return OpenDraft.open(this.drafting, this.draft, tables, base, sources);
 	}
 
-	/** Fires `onChanged` if the data has changed since it last fired. */
-	public announce(): void {
+	/**
+	 * Fires `onChanged` if the data has changed since it last fired. `isEarlier` means that the change came before the
+	 * running function, whose rollback must keep this event. A commit's other participant can have such a change.
+	 */
+	public announce(isEarlier?: boolean): void {
 		// Do not read `this.data`, which would show an open draft.
 		const { data } = this.shown;
 		const { told } = this;
 		this.told = data;
 		if (data === told) return;
-		if (this.onChanged.isHeard()) this.onChanged.enqueue(data, told);
-		else if (this.watchers.isEmpty()) return;
-		if (running.run) asListeners(this.runListeners);
-		else this.runListeners();
+		const isHeard = this.onChanged.isHeard();
+		if ((!isHeard && this.watchers.isEmpty()) || (events.isMuted && !isEarlier)) return;
+		if (isHeard) this.onChanged.enqueue(!isEarlier && running.run, [data, told]);
+		// Run the watchers first. They update leaderstats, which the game's handlers may read.
+		for (const watcher of this.watchers) watcher();
+		this.onChanged.deliver();
 	}
 
 	public runReleasingHandlers(): void {

@@ -1,4 +1,13 @@
-import { Draft, editedTogether, EditPath, JoinedDraft, readEdit, watchingDrafts } from "../session/editing";
+import {
+	Draft,
+	DraftOwner,
+	editedTogether,
+	EditPath,
+	JoinedDraft,
+	readEdit,
+	StagedData,
+	watchingDrafts,
+} from "../session/editing";
 import { DeepReadonly } from "../data/deepReadonly";
 import { reportEarlyReturn } from "../data/slips";
 import { LocklessHandle } from "../lockless/locklessHandle";
@@ -63,6 +72,11 @@ export interface StagedSend extends Post {
 	readonly sender: Participant;
 }
 
+/** Returns the owner of the drafts of a session-locked or lockless profile. */
+export function draftOwnerOf(profile: object): DraftOwner {
+	return profile instanceof LocklessHandle ? profile.shared.drafts : OpenProfile.ownerOf(profile);
+}
+
 /**
  * Implements `ctx` for one run of a transaction's function. Its methods throw if the game misuses them.
  *
@@ -113,9 +127,8 @@ export class Staging implements TransactionContext {
 			this.hasWholeEdit ||= returned === true || typeIs(returned, "number");
 			return returned;
 		};
-		const owner = OpenProfile.ownerOf(profile);
 		let joined: JoinedDraft | undefined;
-		const owners = [owner && watchingDrafts(owner, (draft) => (joined = draft))];
+		const owners = [watchingDrafts(draftOwnerOf(profile), (draft) => (joined = draft))];
 		const { platform } = context.store;
 		let isOverwritten = false as boolean;
 		const keeps = ({ ok }: { ok: boolean }): boolean => {
@@ -128,7 +141,7 @@ export class Staging implements TransactionContext {
 		);
 		const changed = valueOf(ran, "the function given to ctx.edit", 3);
 		if (isOverwritten) error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
-		joined?.linger();
+		if (!participant.isLockless) joined?.linger(this.stagedOf(participant));
 		if (changed === false) this.isCancelled = true;
 		else this.stage(participant, changed[0]);
 	}
@@ -139,9 +152,7 @@ export class Staging implements TransactionContext {
 		if (data === undefined) error(`Baton: ctx.set of "${participant.key}" needs the next data`, 2);
 		noteStored(data);
 		this.stage(participant, data);
-		// `profile.data` does not show the new data, so report later reads of it as stale.
-		const owner = OpenProfile.ownerOf(profile);
-		if (owner && this.refused === undefined) owner.openDraft(data, data, new Map()).linger();
+		if (this.refused === undefined && !participant.isLockless) this.watchReads(participant, data);
 	}
 
 	public send<M>(message: Message<M>, to: number | string | UserLike, value: M): void {
@@ -177,6 +188,8 @@ export class Staging implements TransactionContext {
 	 */
 	public run(extras: Extras): unknown {
 		const { process } = this;
+		// Start here, since the draft of a `ctx.edit` or `ctx.set` inside another edit closes with that edit.
+		for (const each of this.participants) this.watchReads(each, each.context.gate.forGame(each.data()));
 		const returned: unknown = resultOf(process, process(this));
 		extras.onReturn((hasChangedOthers) => {
 			if (this.isCancelled || this.refused !== undefined || !this.sends.isEmpty()) return;
@@ -197,6 +210,18 @@ export class Staging implements TransactionContext {
 			data: this.staged.get(participant.handle) ?? participant.data(),
 			isStamped: isNamed && place === 0,
 		}));
+	}
+
+	/** Makes `profile.data` show the staged data with `strict`, and otherwise warn if it differs from `data`. */
+	private watchReads(participant: Participant, data: object): void {
+		draftOwnerOf(participant.handle).openDraft(data, data, new Map()).linger(this.stagedOf(participant));
+	}
+
+	private stagedOf({ handle, context }: Participant): StagedData {
+		return () => {
+			const data = this.staged.get(handle);
+			return data && context.gate.forGame(data);
+		};
 	}
 
 	private stage(participant: Participant, data: object): void {

@@ -6,7 +6,7 @@ import { Result } from "../result";
 import { OpenProfile } from "../session/openProfile";
 import { standingFor } from "../util/gameLine";
 import { resultOf } from "../util/promises";
-import { Transactable, TransactionContext } from "./context";
+import { draftOwnerOf, Transactable, TransactionContext } from "./context";
 import { TransactionOptions, TransactionOutcome } from "./options";
 import { transaction } from "./transaction";
 
@@ -35,7 +35,7 @@ export function positional<T extends object>(
 	return transaction(
 		profiles,
 		standingFor(change, (ctx: TransactionContext) => {
-			const owners = profiles.map((profile) => OpenProfile.ownerOf(profile));
+			const owners = profiles.map(draftOwnerOf);
 			const all = profiles.map((profile) => ctx.get(profile));
 			const nexts = resultOf(change, forList(change, owners, store.platform)(all));
 			if (nexts === false) return false;

@@ -2,25 +2,26 @@ import { Platform } from "../platform/platform";
 import { Result } from "../result";
 import { gameLine } from "./gameLine";
 import { reportBug } from "./invariant";
-import { Closable, closeOpened, noYield, opened, Ran, Savepoint, valueOf } from "./noYield";
+import { Closable, closeOpened, noYield, opened, Ran, Savepoint } from "./noYield";
+import { deliverPending, events } from "./pendingEvents";
 import { warnOnce } from "./warnings";
 
 /**
  * What a function of the game runs for:
  *
- * - `edit`: an edit or update, or an escrow's `take` or `decide`.
+ * - `edit`: an edit or update, an escrow's `take` or `decide`, or the listeners of an undo event.
  * - `commit`: a trade or transaction.
  * - `product`: a purchase.
  * - `lenient`: a message, `fill`, `give`, `refund` or the rerun of a lockless edit. Mistakes only warn there, since a
  *   throw would withhold goods or lock a player out.
- * - `listener`: the `onChanged` listeners of a profile that another function has edited.
  */
-export type Role = "edit" | "commit" | "product" | "lenient" | "listener";
+export type Role = "edit" | "commit" | "product" | "lenient";
 
 /**
  * One call of a game's function that changes data. Runs nest and never yield, so they form a stack.
  *
- * Invariant (rule E26): a rollback reverts all edits since the run began, before any listener hears of it.
+ * Invariant (rule E26): a rollback reverts all edits since the run began before any listener hears of it, and then
+ * reverts the edits of those listeners.
  */
 export interface FunctionRun {
 	readonly platform: Platform;
@@ -33,7 +34,7 @@ export interface FunctionRun {
 	/** The length of the undo log when the run began. */
 	readonly mark: number;
 	hasStrictDriver: boolean;
-	/** True if the run's draft has taken a nested call, or if the run is such a call. */
+	/** True if the run's draft has taken a nested call, or if the run is such a call or an undo event. */
 	hasNestedCalls: boolean;
 	/** True if a failure also restores the tables of drop-in profiles. */
 	coversDropIns?: boolean;
@@ -64,7 +65,6 @@ export interface RunRules<R> {
 	readonly keeps: (ran: Ran<R>) => boolean;
 	/** Lets the function itself start calls that write (rule E25). */
 	readonly mayWrite?: boolean;
-	readonly schedule?: (announce: () => void) => unknown;
 }
 
 /** The {@link RunRules.keeps} of a function that returns a `Result`. */
@@ -93,7 +93,7 @@ export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () 
 	running.run = run;
 	const ran = noYield(body, platform.task.cancel, !rules.mayWrite);
 	running.run = outer;
-	if (!rules.keeps(ran)) failRun(run, rules.schedule);
+	if (!rules.keeps(ran)) failRun(run);
 	if (outer === false && undoLog.size() + opened.size() > 0) clearStack(run);
 	return ran;
 }
@@ -126,7 +126,7 @@ function clearStack({ platform, mark }: FunctionRun): void {
  * Rolls back a failed run's edits of other profiles. Without `strict` or nested calls it keeps them and warns, since
  * released games may rely on that.
  */
-function failRun(run: FunctionRun, schedule = (announce: () => void): unknown => announce()): void {
+function failRun(run: FunctionRun): void {
 	if (!run.hasNestedCalls && !isStrict(run)) {
 		run.failure = "kept";
 		if (hasEditedOthers(run)) warnOfKeptEdits(run);
@@ -136,11 +136,30 @@ function failRun(run: FunctionRun, schedule = (announce: () => void): unknown =>
 	const undos = new Array<() => void>();
 	while (undoLog.size() > run.mark) undos.push(undoLog.pop()!);
 	run.savepoints?.forEach(({ restore }) => restore());
+	rollBack(run.platform, () => undos.forEach((undo) => undo()));
+}
+
+/**
+ * Calls `undo`, which restores profiles, and then fires their undo events. The listeners' reactions to the original
+ * changes are undone too, so a reaction to the undo would have no counterpart, and could pay a reward for nothing.
+ * The listeners therefore run in a run that always fails. Does not yield.
+ */
+export function rollBack(platform: Platform, undo: () => void): void {
 	const [outer, announcements] = [postponed, new Array<() => void>()];
 	postponed = announcements;
-	for (const undo of undos) undo();
+	undo();
 	postponed = outer;
-	for (const announce of announcements) schedule(announce);
+	const announceAll = (): void => announcements.forEach((announce) => announce());
+	if (events.isMuted || announcements.isEmpty()) return announceAll();
+	runFunction(platform, { role: "edit", by: undo, keeps: () => false }, () => {
+		currentRun().hasNestedCalls = true;
+		events.isPaused = true;
+		announceAll();
+		events.isPaused = false;
+		events.isMuted = true;
+		deliverPending();
+	});
+	events.isPaused = events.isMuted = false;
 }
 
 /** Warns that a failed run has edited other profiles or started a call, and that this stays in effect. */
@@ -172,16 +191,6 @@ export function afterRollback(announce: () => void): void {
 	else postponed.push(announce);
 }
 
-/** Calls `fire`, which runs listeners, so that their reads are not mistaken for those of the running function. */
-export function asListeners(fire: () => void): void {
-	if (running.run === false) return fire();
-	valueOf(
-		runFunction(running.run.platform, { role: "listener", by: fire, keeps: () => true }, fire),
-		"a listener",
-		0,
-	);
-}
-
 /** Returns the innermost run that `matches`, among `from` and the runs around it. */
 export function findRun(from: FunctionRun | false, matches: (run: FunctionRun) => boolean): FunctionRun | undefined {
 	let run = from || undefined;
@@ -189,8 +198,19 @@ export function findRun(from: FunctionRun | false, matches: (run: FunctionRun) =
 	return run;
 }
 
+/** Returns true if `from` or a run around it was rolled back. */
+export function isUndone(from: FunctionRun | false): boolean {
+	return findRun(from, ({ failure }) => failure === "undone") !== undefined;
+}
+
 /** Returns true if mistakes in `run` throw: its driver or its commit is strict, and it is inside no lenient run. */
 export function isStrict(run: FunctionRun): boolean {
 	if (findRun(run, ({ role }) => role === "lenient") !== undefined) return false;
 	return findRun(run, (each) => each.hasStrictDriver && (each === run || each.role !== "edit")) !== undefined;
+}
+
+/** Returns true if `from` is the function of a strict trade, transaction or purchase, or runs inside one. */
+export function isInStrictCommit(from: FunctionRun | false): boolean {
+	const commit = findRun(from, ({ role }) => role === "commit" || role === "product");
+	return commit?.hasStrictDriver === true;
 }

@@ -1,9 +1,21 @@
 import { TaskLibrary } from "../platform/platform";
-import { findRun, FunctionRun, running } from "./functionRun";
+import { findRun, FunctionRun, isUndone, running } from "./functionRun";
+import { deliverLater, events } from "./pendingEvents";
 import { Listener, notify, Signal } from "./signal";
 
+/** One call of a listener. */
+interface Call {
+	readonly listener: object;
+	/** The call whose edit has caused this event, if any. */
+	readonly cause: Call | undefined;
+	/** Set if the listener has heard another listener's edit during this call, which its flag may have ignored. */
+	missed?: Call;
+	/** The data of the last event that the listener has heard during this call. */
+	latest?: unknown;
+}
+
 /** An event that one listener has yet to hear. */
-interface Delivery<T extends Array<unknown>> {
+interface Delivery<T extends Array<unknown>> extends Call {
 	readonly listener: Listener<T>;
 	readonly args: T;
 	/** The run that caused the event, if any. */
@@ -13,8 +25,26 @@ interface Delivery<T extends Array<unknown>> {
 /** The pending deliveries, oldest first. Several signals can share one queue. */
 export type EventQueue<T extends Array<unknown>> = Array<Delivery<T>>;
 
+/** The calls that have neither returned nor yielded, innermost last. */
+const calls = new Array<Call>();
+
+/** Returns the listener's outermost running call, if any. */
+function callOf(listener: object): Call | undefined {
+	return calls.find((call) => call.listener === listener);
+}
+
+/** Returns true if the listener has caused this event itself, directly or through other listeners. */
+function isOwn({ listener, cause }: Call): boolean {
+	while (cause !== undefined && cause.listener !== listener) cause = cause.cause;
+	return cause !== undefined;
+}
+
 /**
- * A signal whose listeners all hear its events in order, even if one of them causes the next event. No method yields.
+ * The signal `onChanged`. All listeners hear its events in order, even if one of them causes the next event.
+ *
+ * A listener may guard its edits with a re-entrancy flag, and ignore events meanwhile. So it hears its own edits at
+ * once, or it would repeat them forever, and other listeners' edits once it has returned. If the order forces one of
+ * those on it earlier, it gets one more event afterwards, with the latest data as both arguments. No method yields.
  */
 export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 	public constructor(
@@ -24,36 +54,57 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 		super(taskLibrary);
 	}
 
-	/** Queues an event for the listeners that are connected now. */
-	public enqueue(...args: T): void {
-		for (const listener of this.listeners) this.queue.push({ listener, args, run: running.run });
+	/** Queues an event for the listeners that are connected now. A rollback of `run` discards it. */
+	public enqueue(run: FunctionRun | false, args: T): void {
+		const cause = calls[calls.size() - 1];
+		for (const listener of this.listeners) this.queue.push({ listener, args, run, cause });
 	}
 
-	/**
-	 * Delivers the queued events. Called from a listener, it first finishes the current event. That listener hears its
-	 * own event at once, since one that guards its edit with a flag would otherwise repeat the edit forever.
-	 */
+	/** Delivers the queued events. Called from a listener, it first finishes the current event. */
 	public deliver(): void {
 		const { queue } = this;
+		const depth = calls.size();
 		while (!queue.isEmpty()) {
-			const index = running.run ? this.nextInRun() : 0;
-			if (index === -1) return;
-			const { listener, args, run } = queue.remove(index)!;
-			if (run === false || findRun(run, ({ failure }) => failure === "undone") === undefined)
-				notify(this.taskLibrary, listener, ...args);
+			const index = running.run || depth > 0 ? this.nextIndex() : 0;
+			if (index === -1) return deliverLater(this.taskLibrary, this);
+			const delivery = queue.remove(index)!;
+			const { listener, args, run } = delivery;
+			if (run !== false && isUndone(run)) continue;
+			const outer = depth > 0 ? callOf(listener) : undefined;
+			if (outer !== undefined) {
+				outer.latest = args[0];
+				if (!isOwn(delivery)) outer.missed = delivery;
+			}
+			calls.push(delivery);
+			notify(this.taskLibrary, listener, ...args);
+			// A stack overflow in an endless listener skips this line, so also drop the deeper calls.
+			while (calls.size() > depth) calls.pop();
+			if (delivery.missed !== undefined) this.catchUp(delivery);
 		}
 	}
 
+	private catchUp({ listener, latest, missed }: Delivery<T>): void {
+		if (this.queue.some((each) => each.listener === listener && !isUndone(each.run))) return;
+		this.queue.push({ listener, args: [latest, latest] as T, run: running.run, cause: missed!.cause });
+	}
+
 	/**
-	 * Returns the index of the first delivery that may happen inside the running function, or -1. A listener that has
-	 * yet to hear an older event must wait, or a rollback of the function would undo its reaction to that event.
+	 * Returns the index of the first delivery that may happen inside the running function or listener, or -1. An event
+	 * from before that function must wait, or a rollback of the function would undo the reaction to it.
 	 */
-	private nextInRun(): number {
-		const current = findRun(running.run, ({ role }) => role !== "listener");
+	private nextIndex(): number {
+		if (events.isPaused) return -1;
+		const { queue } = this;
 		const waiting = new Set<Listener<T>>();
-		return this.queue.findIndex(({ listener, run }) => {
-			if (findRun(run, (each) => each === current) === undefined) waiting.add(listener);
-			return !waiting.has(listener);
+		return queue.findIndex(({ listener, run }) => {
+			if (isUndone(run)) return true;
+			if (waiting.has(listener)) return false;
+			waiting.add(listener);
+			if (running.run && findRun(run, (each) => each === running.run) === undefined) return false;
+			return (
+				callOf(listener) === undefined ||
+				queue.some((each) => each.listener === listener && isOwn(each) && !isUndone(each.run))
+			);
 		});
 	}
 }

@@ -1,7 +1,7 @@
 import { errorText } from "./errorText";
-import { findRun, FunctionRun, isStrict, running } from "./functionRun";
+import { findRun, isStrict, running } from "./functionRun";
 import { gameLine, noteCallSite } from "./gameLine";
-import { Mistake, reportMistake } from "./mistakes";
+import { reportMistake } from "./mistakes";
 
 /** The methods of roblox-lua-promise. A game can have several copies of it, so Baton recognizes no single class. */
 interface GamePromise {
@@ -12,8 +12,6 @@ interface GamePromise {
 }
 
 const METHODS = ["andThen", "getStatus", "awaitStatus"];
-
-const mistakesIfAsync = new WeakMap<FunctionRun, Mistake>();
 
 function hasMethods(value: object): boolean {
 	return METHODS.every((name) => typeIs((value as Record<string, unknown>)[name], "function"));
@@ -60,8 +58,6 @@ export function resultOf<R>(by: Callback, returned: R, keepsDraft = false): R {
 		});
 		return returned;
 	}
-	const mistake = mistakesIfAsync.get(run);
-	if (mistake !== undefined) reportMistake(run, mistake);
 	const [isOk, value] = pcall(() => settledValue<R>(returned));
 	if (isOk) return value;
 	const isInCommit = findRun(run, ({ role }) => role === "commit" || role === "lenient")?.role === "commit";
@@ -73,12 +69,4 @@ export function resultOf<R>(by: Callback, returned: R, keepsDraft = false): R {
 		fix: "Fix that error, or check before you write",
 	});
 	return returned;
-}
-
-/**
- * Reports a mistake of another thread if the function of `run` returns a Promise. The body of an async function has its
- * own thread, which looks like any spawned thread until then.
- */
-export function reportIfAsync(run: FunctionRun, mistake: Mistake): void {
-	mistakesIfAsync.set(run, mistake);
 }

@@ -159,10 +159,8 @@ export class MessageRules<T extends object> {
 		recipient?: object,
 	): Ran<Result<R>> {
 		// Pass a copy of the value, since the handler may put it into its draft and change it, and may run again.
-		return runFunction(
-			this.platform,
-			{ role: "lenient", by: kind, keeps: hasSucceeded, schedule: this.platform.task.defer },
-			() => validate(kind(this.gate.forGame(data), writableCopy(value), recipient)),
+		return runFunction(this.platform, { role: "lenient", by: kind, keeps: hasSucceeded }, () =>
+			validate(kind(this.gate.forGame(data), writableCopy(value), recipient)),
 		);
 	}
 

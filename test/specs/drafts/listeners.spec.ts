@@ -1,5 +1,21 @@
-import { same } from "../assertions";
-import { pay, withScene } from "./scene";
+import { stock } from "../../../src";
+import { must, same } from "../assertions";
+import { Data, flagged, forEachWay, pay, Ways, withScene } from "./scene";
+
+let stocks = 0;
+
+/** Calls that run a function without yielding. */
+const WRAPPERS: Ways = {
+	"no function": (_, change) => change(undefined!),
+	edit: ({ bob }, change) => bob.edit(change),
+	"an edit that throws": ({ bob }, change) => pcall(() => bob.edit((data) => [change(data), error("no luck")])),
+	"a nested edit": ({ bob }, change) => bob.edit(() => bob.edit(change)),
+	"a lockless edit": ({ lobby }, change) => lobby.driver.lockless("Guild").unwrap().edit(change),
+	"a take that declines": ({ bob, lobby }, change) => {
+		const take = (data: Data) => [change(data), false][1];
+		return stock(lobby.driver, `S${++stocks}`, { count: 1, take, give: () => {} }).run(bob, undefined);
+	},
+};
 
 export = () => {
 	for (const isLockless of [false, true]) {
@@ -57,5 +73,50 @@ export = () => {
 			ann.increment("coins", 1);
 			same(heard.join(), "51", "the events");
 		});
+	});
+
+	it("a flagged listener runs once for each change of others, also if it edits inside another function", () => {
+		forEachWay(WRAPPERS, {}, (scene, run) => {
+			const { ann } = scene;
+			scene.guild();
+			ann.onChanged.once(() => ann.increment("coins", 1));
+			const second = ann.onChanged.connect(flagged(() => run(() => ann.increment("xp", 1))));
+			ann.increment("coins", 1);
+			second.disconnect();
+			same(ann.data.xp, 2, "the listener's edits");
+		});
+	});
+
+	it("a flagged listener hears a later listener's edit once it has returned", () => {
+		withScene({}, ({ ann }) => {
+			ann.onChangeOf(
+				({ coins }) => coins,
+				flagged((now, before) => ann.increment("xp", now - before)),
+			);
+			ann.onChanged.once(() => ann.increment("coins", 100));
+			ann.increment("coins", 1);
+			same(ann.data.xp, 101, "the earnings");
+		});
+	});
+
+	it("a flagged listener that edits twice still ends with the latest data, and hears all events in order", () => {
+		withScene({}, ({ ann }) => {
+			const heard = new Array<string>();
+			const follow = flagged((coins: number) => [ann.set("xp", 1), ann.set("xp", coins)]);
+			ann.onChanged.connect(({ coins, xp }) => [heard.push(`${coins} ${xp}`), follow(coins)]);
+			ann.onChanged.once(() => ann.increment("coins", 100));
+			ann.increment("coins", 1);
+			same(heard.join(), "51 0, 51 1, 151 1, 151 51, 151 51, 151 1, 151 151", "the events");
+		});
+	});
+
+	it("flagged listeners that edit on every change come to an end", () => {
+		for (const count of $range(2, 5)) {
+			withScene({}, ({ ann }) => {
+				for (const _ of $range(1, count)) ann.onChanged.connect(flagged(() => ann.increment("xp", 1)));
+				ann.increment("coins", 1);
+				must(ann.data.xp <= 2 * count ** 2, `${count} listeners made ${ann.data.xp} edits`);
+			});
+		}
 	});
 };

@@ -143,6 +143,19 @@ export function forEachWay(
 	}
 }
 
+/** Wraps a listener in a re-entrancy flag, so that it ignores events while it runs. Throws in an endless loop. */
+export function flagged<A extends Array<unknown>>(listener: (...args: A) => unknown): (...args: A) => void {
+	let isRunning = false;
+	let calls = 0;
+	return (...args) => {
+		if (isRunning) return;
+		assert(++calls < 5000, "the listener never stops");
+		isRunning = true;
+		listener(...args);
+		isRunning = false;
+	};
+}
+
 /** Returns a Promise that never settles. */
 export function never(): Promise<void> {
 	return new Promise(() => {});

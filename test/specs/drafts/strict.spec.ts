@@ -17,7 +17,6 @@ function mistakesIn({ ann, bob }: Scene): Record<string, Change> {
 		promise_pending: after(never),
 		promise_rejected: after(() => Promise.reject("promise_rejected")),
 		lost_write: after(({ pets }) => [ann.set("pets", []), pets.push({ name: "egg" })]),
-		stale_read: after(() => ann.data.coins),
 		cancel_ignored: after(() => ann.edit((data) => data.xp++ < 0)),
 	};
 }
@@ -39,7 +38,7 @@ export = () => {
 					run(isNested ? () => scene.ann.edit(change) : change);
 					expectText(scene.lobby.server.warnings.join(), `[${code}]`);
 				}
-				scene.expectCoins("55, 55, 50");
+				scene.expectCoins("54, 54, 50");
 			});
 		}
 	});
@@ -58,13 +57,17 @@ export = () => {
 
 	it("a product is declined for a Promise, a lost write, NotProcessedYet, or false without a change", () => {
 		withScene(STRICT, (scene) => {
-			const { promise_pending, promise_rejected, lost_write, stale_read } = mistakesIn(scene);
+			const { promise_pending, promise_rejected, lost_write } = mistakesIn(scene);
 			const refuse: Change = (data) => [data.coins++, Enum.ReceiptDecision.NotProcessedYet][1];
 			for (const change of [promise_pending, promise_rejected, lost_write, refuse, () => false])
 				same(scene.buy(change), false, "the grant");
 			scene.expectCoins("50, 50, 50");
-			same(scene.buy(stale_read) && scene.buy((data) => data.coins++ < 0), true, "the other grants");
-			scene.expectCoins("52, 51, 50");
+			same(
+				scene.buy((data) => data.coins++ < 0),
+				true,
+				"the grant after a change",
+			);
+			scene.expectCoins("51, 50, 50");
 		});
 	});
 
@@ -94,49 +97,6 @@ export = () => {
 			}
 			thrownBy(() => ann.edit(() => !bob.increment("coins", 1).success), "cancel_ignored");
 			scene.expectCoins("50, 50, 50");
-		});
-	});
-
-	it("a stale read throws in an async function, between calls of ctx.edit, and late in a long loop [long]", () => {
-		withScene({ ...STRICT, starter: { pets: table.create(1000, { name: "cat" }) } }, (scene) => {
-			const { ann } = scene;
-			thrownBy(() => ann.edit(async (data) => data.coins++ + ann.data.coins), "stale_read");
-			const between = () =>
-				transaction([ann], (ctx) => {
-					ctx.edit(ann, (data) => data.coins++);
-					return ann.data.coins > 0;
-				});
-			thrownBy(between, "stale_read");
-			const loop: Change = (data) => {
-				for (const _ of $range(1, 70)) same(ann.data.coins, 50, "the coins");
-				return data.coins++ + ann.data.coins;
-			};
-			thrownBy(() => ann.edit(loop), "stale_read");
-			scene.expectCoins("50, 50, 50");
-		});
-	});
-
-	it("a read of profile.data after ctx.set is stale", () => {
-		withScene(STRICT, ({ ann }) => {
-			const spend = (times: number) =>
-				transaction([ann], (ctx) => {
-					for (const _ of $range(1, times)) ctx.set(ann, { ...ann.data, coins: ann.data.coins - 10 });
-				});
-			thrownBy(() => spend(2), "stale_read");
-			spend(1).unwrap();
-			same(ann.data.coins, 40, "the coins");
-		});
-	});
-
-	it("a listener's read never throws", () => {
-		withScene(STRICT, (scene) => {
-			const { ann, bob, cat, lobby } = scene;
-			const seen = new Array<number>();
-			const read = () => seen.push(ann.data.coins);
-			bob.onChanged.connect(() => [read(), cat.edit(read)]);
-			ann.edit(async (data) => [data.coins--, bob.increment("coins", 1)]).unwrap();
-			ann.edit((data) => [data.coins--, lobby.server.task.spawn(read)]).unwrap();
-			same(seen.join(), "50, 50, 49", "the reads");
 		});
 	});
 

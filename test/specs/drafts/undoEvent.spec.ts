@@ -1,0 +1,92 @@
+import { editing, trade, transaction } from "../../../src";
+import { expectText, same } from "../assertions";
+import { COMMITS, Data, DELIVERIES, EDITS, forEachWay, pay, Scene, withScene } from "./scene";
+
+/** Calls `reward` with the amount whenever the profile loses coins. */
+function onSpent(profile: Pick<ReturnType<Scene["guild"]>, "onChanged">, reward: (coins: number) => unknown): void {
+	profile.onChanged.connect((now, before) => now.coins < before!.coins && reward(before!.coins - now.coins));
+}
+
+/** Pays Bob more than Ann has, in an edit that `check` rejects. */
+function overpay({ ann, bob }: Scene): void {
+	same(ann.edit(() => pay(ann, bob, 1000)).success, false, "the edit");
+}
+
+export = () => {
+	it("rule E26: a listener's reward for an undo is undone, in profiles and lockless keys", () => {
+		for (const strict of [false, true]) {
+			forEachWay({ ...EDITS, ...COMMITS, ...DELIVERIES }, { strict }, (scene, run) => {
+				const { ann, bob, lobby } = scene;
+				const guild = scene.guild();
+				let rewards = 0;
+				for (const each of [bob, guild])
+					onSpent(each, (coins) => [rewards++, bob.increment("xp", coins), guild.increment("xp", coins)]);
+				pcall(run, () => [pay(ann, bob, 10), guild.increment("coins", 10), error("no luck")]);
+				same(rewards > 0, true, "the undo event");
+				for (const each of [bob, guild]) {
+					each.edit((data) => data.coins++).unwrap();
+					each.save().unwrap();
+					same((lobby.record(each.key)!.Data as Data).xp, 0, "the stored reward");
+				}
+			});
+		}
+	});
+
+	it("a listener sees its own edit, which fires no event and hides no other profile's undo", () => {
+		withScene({}, (scene) => {
+			const { ann, bob, cat } = scene;
+			const heard = new Array<string>();
+			onSpent(bob, () => heard.push(`read ${cat.increment("coins", 7).unwrap().coins}`));
+			cat.onChanged.connect((now, before) => heard.push(`${before.coins} to ${now.coins}`));
+			ann.edit(() => [pay(ann, cat, 100), pay(ann, bob, 100)]);
+			cat.increment("coins", 1);
+			same(heard.join(), "50 to 150, read 57, 150 to 50, 50 to 51", "the events");
+		});
+	});
+
+	it("a reward whose own undo would earn the next one leaves nothing", () => {
+		withScene({}, (scene) => {
+			onSpent(scene.bob, (coins) => scene.bob.increment("coins", coins));
+			overpay(scene);
+			scene.expectCoins("50, 50, 50");
+		});
+	});
+
+	it("a listener's edit of an enclosing draft is undone", () => {
+		withScene({}, (scene) => {
+			onSpent(scene.bob, (coins) => scene.cat.increment("coins", coins));
+			scene.cat.edit((data) => [overpay(scene), data.coins++]);
+			scene.expectCoins("50, 50, 51");
+		});
+	});
+
+	it("a listener's send throws", () => {
+		withScene({}, (scene) => {
+			let thrown: unknown;
+			onSpent(scene.bob, (coins) => (thrown = pcall(() => scene.gift.send(9, coins))[1]));
+			overpay(scene);
+			scene.wait();
+			expectText(tostring(thrown), "was rolled back");
+			scene.expectCoins("50, 50, 50");
+		});
+	});
+
+	it("a failed edit in one participant's listener keeps the other's reaction to the commit", () => {
+		withScene({}, (scene) => {
+			const { ann, bob, cat } = scene;
+			const guild = scene.guild();
+			for (const each of [bob, guild]) onSpent(each, (coins) => cat.increment("coins", coins));
+			ann.onChanged.connect(() => ann.edit(() => [pay(ann, bob, 1000), guild.increment("coins", 1000)]));
+			trade<Data>(
+				ann,
+				bob,
+				editing((a, b) => [a.coins++, b.coins--]),
+			).unwrap();
+			transaction([ann, guild], (ctx) => {
+				ctx.edit(ann, (data) => (data.coins += 2));
+				ctx.edit(guild, (data) => (data.coins -= 2));
+			}).unwrap();
+			scene.expectCoins("53, 49, 53");
+		});
+	});
+};
