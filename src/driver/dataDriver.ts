@@ -19,7 +19,7 @@ import { Transactable } from "../transaction/context";
 import { TransactionOptions, TransactionOutcome } from "../transaction/options";
 import { positional } from "../transaction/positional";
 import { checkColon } from "../util/callStyle";
-import { stayOutside } from "../util/deciding";
+import { runOutside, stayOutside } from "../util/deciding";
 import { inOwnThread } from "../util/ownThread";
 import { Signal, BatonSignal } from "../util/signal";
 import { SHUTDOWN } from "../util/timing";
@@ -175,9 +175,9 @@ export class DataDriver<T extends object> {
 	 */
 	public load(key: number | string | UserLike, options: LoadOptions = {}): Result<Profile<T>> {
 		checkColon(this, DataDriver);
-		stayOutside(this.platform, "driver.load", "Load the profile before that call");
 		const request = this.requestOf(key, readLoadOptions("driver.load", options));
-		const loaded = request.success ? this.parts.opener.open(request.value) : request;
+		const open = (): Result<Session<T>> => (request.success ? this.parts.opener.open(request.value) : request);
+		const loaded = runOutside(this.platform, "driver.load", open, "Load the profile before that call");
 		if (loaded.success) return ok(loaded.value.profile);
 		this.parts.context.gate.hints.loadFailed(request.success ? request.value.key : tostring(key), loaded.error);
 		return loaded;
@@ -377,12 +377,11 @@ export class DataDriver<T extends object> {
 	): Result<DeepReadonly<T>> {
 		checkColon(this, DataDriver);
 		checkMoment("driver.restoreAt", unixSeconds, this.platform.time(), 3);
-		stayOutside(this.platform, "driver.restoreAt");
 		const request = this.requestOf(key, readLoadOptions("driver.restoreAt", options));
 		if (!request.success) return request;
-		return inOwnThread(this.platform, () =>
-			restoreAt(this.parts, request.value, unixSeconds, (session) => this.sessions?.handOver(session, true)),
-		);
+		const restore = (): Result<DeepReadonly<T>> =>
+			restoreAt(this.parts, request.value, unixSeconds, (session) => this.sessions?.handOver(session, true));
+		return runOutside(this.platform, "driver.restoreAt", () => inOwnThread(this.platform, restore));
 	}
 
 	/**
@@ -398,7 +397,6 @@ export class DataDriver<T extends object> {
 	 */
 	public erase(userId: number | string | UserLike): Result<undefined> {
 		checkColon(this, DataDriver);
-		stayOutside(this.platform, "driver.erase");
 		return eraseUser(this.parts, idOrKey(userId));
 	}
 
@@ -433,8 +431,7 @@ export class DataDriver<T extends object> {
 	 */
 	public saveAll(): Result<number> {
 		checkColon(this, DataDriver);
-		stayOutside(this.platform, "driver.saveAll", "Save afterwards");
-		return saveAll(this.parts);
+		return runOutside(this.platform, "driver.saveAll", () => saveAll(this.parts), "Save afterwards");
 	}
 
 	/**
@@ -445,12 +442,12 @@ export class DataDriver<T extends object> {
 	 */
 	public close(): Result<undefined> {
 		checkColon(this, DataDriver);
-		stayOutside(this.platform, "driver.close");
-		return inOwnThread(this.platform, () => {
+		const close = (): Result<undefined> => {
 			const closed = this.parts.closeBy(this.platform.clock() + SHUTDOWN.drivers);
 			if (closed.success) this.server.leave(this.closeBy, this.parts.context.trades.mayLand());
 			return closed;
-		});
+		};
+		return runOutside(this.platform, "driver.close", () => inOwnThread(this.platform, close));
 	}
 
 	/**

@@ -4,6 +4,7 @@ import { formatOf } from "../legacy/importLegacy";
 import { UserLike } from "../platform/user";
 import { erase, EraseContext } from "../repair/erase";
 import { ok, Result } from "../result";
+import { runOutside } from "../util/deciding";
 import { retried } from "../util/operation";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
@@ -48,7 +49,7 @@ export function eraseUser<T extends object>(
 			if (record !== undefined) messages.messenger.tellHolder(key, record);
 		},
 	};
-	const erased = inOwnThread(platform, () => erase(erasure, who));
+	const erased = runOutside(platform, "driver.erase", () => inOwnThread(platform, () => erase(erasure, who)));
 	if (!erased.success) return erased;
 	for (const key of erased.value.skipped) {
 		logWarning(

@@ -17,8 +17,8 @@ import {
 	Result,
 	retried,
 	Rewritten,
+	runOutside,
 	signed,
-	stayOutside,
 	updatesOf,
 	Waiting,
 	withId,
@@ -78,8 +78,12 @@ export class Records {
 	 * server closes.
 	 */
 	public post(key: string, change: (updates: GlobalUpdates) => GlobalUpdates): GlobalUpdates | undefined {
+		const cure = "Send afterwards, or directly in the function of TradeAsync";
+		return followOutside(this.driver.library.platform, "A message", cure, () => this.postNow(key, change));
+	}
+
+	private postNow(key: string, change: (updates: GlobalUpdates) => GlobalUpdates): GlobalUpdates | undefined {
 		const { library, core } = this.driver;
-		followOutside(library.platform, "A message", "Send afterwards, or directly in the function of TradeAsync");
 		if (library.isClosing) return undefined;
 		// Tag the write with an id, so that a retry can tell whether a failed try was applied.
 		const id = library.platform.http.GenerateGUID(false).sub(1, POST_ID_LENGTH);
@@ -131,7 +135,6 @@ export class Records {
 	): void {
 		const { library, core, id } = this.driver;
 		const { platform } = library;
-		stayOutside(platform, "An overwrite");
 		// Require the known `SessionLoadCount`, so that a late write cannot end a later session.
 		const attempt = (known: number | undefined): Result<Rewritten> =>
 			this.write(key, "forever", (record) =>
@@ -139,7 +142,7 @@ export class Records {
 					? undefined
 					: withoutSession(change(record)),
 			);
-		inOwnThread(platform, () => {
+		const overwrite = (): void => {
 			this.awaitOwnRelease(key);
 			const calledAt = platform.clock();
 			let answer = attempt(loads);
@@ -165,13 +168,13 @@ export class Records {
 			const message = `Baton: "${key}" in store "${id.name}" was not overwritten: ${why}. Read it again, and repeat the edit`;
 			logWarning(platform, "overwrite_rejected", message, { store: id.name, key });
 			library.onError.fire(message, id.name, key);
-		});
+		};
+		runOutside(platform, "An overwrite", () => inOwnThread(platform, overwrite));
 	}
 
 	/** Makes one attempt to delete a record and its unsaved changes in the write-ahead log. Returns true on success. */
 	public remove(key: string): boolean {
 		const { raw, core, library } = this.driver;
-		stayOutside(library.platform, "A removal");
 		const remove = (): boolean => {
 			const record = raw.read(key)?.record ?? {};
 			if (needsLoad(record) && !core.settle(key)) return false;
@@ -186,7 +189,11 @@ export class Records {
 			this.tellHolder(key, record);
 			return true;
 		};
-		return !library.isClosing && this.retrying(key, () => pcall(remove)[1] === true) === true;
+		return runOutside(
+			library.platform,
+			"A removal",
+			() => !library.isClosing && this.retrying(key, () => pcall(remove)[1] === true) === true,
+		);
 	}
 
 	private readVersion(key: string, version: string): Stored | undefined {

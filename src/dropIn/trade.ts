@@ -141,9 +141,8 @@ class Trade implements TableChange {
 export function trade(library: Library, profiles: unknown, change: () => unknown): TradeAnswer {
 	const hosts = hostsOf(profiles, change);
 	noteCallSite(change);
-	followOutside(library.platform, "TradeAsync", NESTED_CURE);
 	const began = library.platform.clock();
-	const problem = runTrade(library, hosts, change);
+	const problem = followOutside(library.platform, "TradeAsync", NESTED_CURE, () => runTrade(library, hosts, change));
 	const { metric } = hosts[0].context.driver.core.parts.context;
 	metric("trade.seconds", library.platform.clock() - began, { outcome: problem ?? "committed" });
 	if (problem !== undefined) return $tuple(false, problem);

@@ -67,9 +67,15 @@ export class EscrowCoordinator {
 
 	/** As `Escrow.run`. `target` is what the request stores beside its name and order. */
 	public run(kind: Kind, payer: Payer, target: Omit<StoredRequest, "Name" | "Order">, input: unknown): Outcome {
+		const { platform } = this.payers.parts.context.store;
+		return followOutside(platform, `run of "${kind.name}"`, "Run it afterwards", () =>
+			this.runNow(kind, payer, target, input),
+		);
+	}
+
+	private runNow(kind: Kind, payer: Payer, target: Omit<StoredRequest, "Name" | "Order">, input: unknown): Outcome {
 		const { store, metric } = this.payers.parts.context;
 		const { platform } = store;
-		followOutside(platform, `run of "${kind.name}"`, "Run it afterwards");
 		const began = platform.clock();
 		const taken = this.take(kind, payer, target, input);
 		if (!taken.success) return taken;

@@ -45,7 +45,7 @@ export { NESTED_CURE } from "../transaction/whileReserved";
 export { checkColon, checkDot } from "../util/callStyle";
 export { Changes } from "../util/changes";
 export { Checkpoint } from "../util/checkpoint";
-export { followOutside, stayOutside } from "../util/deciding";
+export { followOutside, runOutside, stayOutside } from "../util/deciding";
 export { errorText } from "../util/errorText";
 export { currentRun, findRun, FunctionRun, Role, runFunction, running } from "../util/functionRun";
 export { gameLine, noteCallSite } from "../util/gameLine";

@@ -5,7 +5,7 @@ import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Err, err, Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { stayOutside } from "../util/deciding";
+import { runOutside } from "../util/deciding";
 import { gameLine, standingFor } from "../util/gameLine";
 import { Signal } from "../util/signal";
 import { PinningSignal } from "./handleSet";
@@ -91,8 +91,12 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 
 	public close(): Result<undefined> {
 		checkColon(this, LocklessHandle);
+		if (!this.active) return this.closeNow();
+		return runOutside(this.shared.context.store.platform, "profile.close", () => this.closeNow());
+	}
+
+	private closeNow(): Result<undefined> {
 		const { shared } = this;
-		if (this.active) stayOutside(shared.context.store.platform, "profile.close");
 		if (this.active) shared.handles.unclosed -= 1;
 		this.active = false;
 		if (!shared.active || shared.handles.unclosed === 0) return shared.close();

@@ -102,9 +102,15 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		this.refuseWhileDeciding("profile.save");
 		const { platform, name } = this.context.store;
 		const [isInDraft, queued] = [this.isUpdating, this.countQueued()];
-		const hasFailed = (isInDraft || this.isDirty() || !this.held.isEmpty()) && saveOutside(platform);
-		if (hasFailed && (isInDraft || this.countQueued() < queued))
-			return err(discardedBeforeSave({ store: name, key: this.key }));
+		if (!isInDraft && !this.isDirty() && this.held.isEmpty()) return this.saveNow();
+		return saveOutside(platform, (hasFailed) =>
+			hasFailed && (isInDraft || this.countQueued() < queued)
+				? err(discardedBeforeSave({ store: name, key: this.key }))
+				: this.saveNow(),
+		);
+	}
+
+	private saveNow(): Result<undefined> {
 		this.awaitHeld();
 		const closed = this.closedError();
 		if (closed !== undefined) return err(closed);

@@ -30,7 +30,9 @@ export class OpenMessage<M> implements Message<M> {
 		const envelope = this.messenger.envelope(to, this.name, message);
 		if (!envelope.success) return envelope;
 		const { platform } = this.messenger.context.store;
-		followOutside(platform, "message.send", "Send afterwards, or with ctx.send in a transaction");
-		return inOwnThread(platform, () => this.messenger.send(envelope.value, options.id, options.waitSeconds ?? 0));
+		const { id, waitSeconds = 0 } = options;
+		return followOutside(platform, "message.send", "Send afterwards, or with ctx.send in a transaction", () =>
+			inOwnThread(platform, () => this.messenger.send(envelope.value, id, waitSeconds)),
+		);
 	}
 }

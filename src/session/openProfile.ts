@@ -4,7 +4,7 @@ import { BatonError } from "../errors";
 import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { saveOutside, stayOutside } from "../util/deciding";
+import { runOutside, saveOutside } from "../util/deciding";
 import { hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
 import { isUndoable, noYield, opened, Ran, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
@@ -206,12 +206,12 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		this.refuseWhileDeciding("profile.save");
 		const { data } = this.shown;
 		const isInDraft = this.draft !== false && this.draft.hasChanges();
-		if (isInDraft || this.staged() !== undefined || session.commits.hasUnsaved()) {
-			const hasFailed = saveOutside(session.context.store.platform);
-			if (hasFailed && (isInDraft || !sameData(data, this.shown.data)))
-				return err(discardedBeforeSave(session.name));
-		}
-		return this.session.save();
+		if (!isInDraft && this.staged() === undefined && !session.commits.hasUnsaved()) return session.save();
+		return saveOutside(session.context.store.platform, (hasFailed) =>
+			hasFailed && (isInDraft || !sameData(data, this.shown.data))
+				? err(discardedBeforeSave(session.name))
+				: session.save(),
+		);
 	}
 
 	public release(): Result<undefined> {
@@ -224,15 +224,14 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const { run } = running;
 		const isAlone = this.isUpdating && run !== false && run.parent === undefined && !hasEditedOthers(run);
 		const mayStart = isAlone && this.releasingHandlers.isEmpty() && !isUndoable();
-		if (!mayStart && !this.session.commits.hasEnded())
-			stayOutside(this.session.context.store.platform, "profile.release");
-		return this.session.release();
+		if (mayStart || this.session.commits.hasEnded()) return this.session.release();
+		return runOutside(this.session.context.store.platform, "profile.release", () => this.session.release());
 	}
 
 	public reacquire(): Result<undefined> {
 		checkColon(this, OpenProfile);
-		if (!this.active) stayOutside(this.session.context.store.platform, "profile.reacquire");
-		return this.session.reacquire();
+		if (this.active) return this.session.reacquire();
+		return runOutside(this.session.context.store.platform, "profile.reacquire", () => this.session.reacquire());
 	}
 
 	public onChangeOf<V>(pick: (data: DeepReadonly<T>) => V, handler: (now: V, before: V) => void): () => void {

@@ -102,19 +102,21 @@ export function trade<T extends object>(
 	const id = options.id ?? a.context.store.platform.http.GenerateGUID(false);
 	if (a === b) return err(sameProfile(a));
 	const { platform } = a.context.store;
-	if (!OpenProfile.isInFunction(profileA) && !OpenProfile.isInFunction(profileB)) {
-		followOutside(platform, "trade", NESTED_CURE);
-		if (!Cooldown.wait([a.cooldown, b.cooldown])) return err(keepsCancelling(a));
-	}
 	noteCallSite(mutate);
 	const extras = new Extras(platform, a.context.markers);
 	const owners = [profileA, profileB].map((profile) => OpenProfile.ownerOf(profile));
-	const began = platform.clock();
-	const result = whileReserved(platform, [a, b], busy, () =>
-		withExtras(extras, () => tradeReserved(a, b, forPair(mutate, owners, platform), id, extras)),
+	const start = (): Result<TransactionOutcome> => {
+		const began = platform.clock();
+		const result = whileReserved(platform, [a, b], busy, () =>
+			withExtras(extras, () => tradeReserved(a, b, forPair(mutate, owners, platform), id, extras)),
+		);
+		a.context.metric("trade.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
+		return result;
+	};
+	if (OpenProfile.isInFunction(profileA) || OpenProfile.isInFunction(profileB)) return start();
+	return followOutside(platform, "trade", NESTED_CURE, () =>
+		Cooldown.wait([a.cooldown, b.cooldown]) ? start() : err(keepsCancelling(a)),
 	);
-	a.context.metric("trade.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
-	return result;
 }
 
 function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSide<T> {

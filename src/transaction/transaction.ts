@@ -52,23 +52,27 @@ export function transaction(
 	const { platform } = participants[0].context.store;
 	// Copy the array, since the game may reuse it while this call waits.
 	const given = [...profiles];
+	noteCallSite(process);
+	const start = (): Result<TransactionOutcome> => {
+		const request = new TxRequest(platform, () => participantsOf(given), process, settings);
+		const began = platform.clock();
+		const problem = firstClosed(participants) ?? request.reserve();
+		if (problem === undefined) txQueue(platform).add(request);
+		const result = problem === undefined ? request.reply.wait()!() : err(problem);
+		participants[0].context.metric("transaction.seconds", platform.clock() - began, {
+			outcome: outcomeTag(result),
+		});
+		return result;
+	};
 	// `followOutside` throws if this is called inside the function of an edit or commit. Skip it if that function is
-	// changing one of these profiles, since the checks below then give a more specific error.
+	// changing one of these profiles, since `start` then gives a more specific error.
 	const isTaken = given.some((each) =>
 		each instanceof LocklessHandle ? each.shared.isInFunction() : OpenProfile.isInFunction(each),
 	);
-	if (!isTaken) {
-		followOutside(platform, "transaction", NESTED_CURE);
-		if (!Cooldown.wait(cooldownsOf(participants))) return err(keepsCancelling(participants[0]));
-	}
-	noteCallSite(process);
-	const request = new TxRequest(platform, () => participantsOf(given), process, settings);
-	const began = platform.clock();
-	const problem = firstClosed(participants) ?? request.reserve();
-	if (problem === undefined) txQueue(platform).add(request);
-	const result = problem === undefined ? request.reply.wait()!() : err(problem);
-	participants[0].context.metric("transaction.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
-	return result;
+	if (isTaken) return start();
+	return followOutside(platform, "transaction", NESTED_CURE, () =>
+		Cooldown.wait(cooldownsOf(participants)) ? start() : err(keepsCancelling(participants[0])),
+	);
 }
 
 function participantsOf(profiles: unknown): ReadonlyArray<Participant> {

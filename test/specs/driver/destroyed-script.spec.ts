@@ -1,7 +1,10 @@
 import { World } from "../../../kit/cloud/world";
 import { DataDriver } from "../../../src/driver/dataDriver";
+import { create } from "../../../src/dropIn/profileStore";
+import { stock } from "../../../src/escrow/escrow";
 import { MemoryDriver } from "../../../src/handoff/memoryDriver";
 import { leaderboard } from "../../../src/leaderboard/leaderboard";
+import { Message } from "../../../src/message/message";
 import { ownedTasks } from "../../../src/platform/ownedTasks";
 import { receipts } from "../../../src/receipts/receipts";
 import { Profile } from "../../../src/session/profile";
@@ -13,24 +16,37 @@ import { PACKS, receiptOf } from "../receipts/shop";
 /** Seconds into a call at which its script is destroyed. */
 const MOMENTS = [0, 0.2, 0.7, 1.3];
 
+const OWNED: Parameters<typeof playWith<Coins>>[0] = {
+	profile: "live",
+	attach: false,
+	connect: (server) => ({ task: ownedTasks(server.task) }),
+};
+
 type Doomed = (call: () => unknown) => void;
 
 /** Plays `body` once for each moment, with the threads of `robloxPlatform`. `doomed` makes a call and waits until it is over. */
 function atEachMoment(body: (lobby: Game, doomed: Doomed, world: World) => void) {
 	for (const moment of MOMENTS) {
-		playWith(
-			{ profile: "live", attach: false, connect: (server) => ({ task: ownedTasks(server.task) }) },
-			(lobby, world) => {
-				const doomed: Doomed = (call) => {
-					const caller = lobby.server.startScript(call);
-					world.wait(moment);
-					caller.destroy();
-					world.wait(15);
-				};
-				body(lobby, doomed, world);
-			},
-		);
+		playWith(OWNED, (lobby, world) => {
+			const doomed: Doomed = (call) => {
+				const caller = lobby.server.startScript(call);
+				world.wait(moment);
+				caller.destroy();
+				world.wait(15);
+			};
+			body(lobby, doomed, world);
+		});
 	}
+}
+
+/** Spawns `call` in an edit of `profile`, destroys the editing script before it yields, and waits for the call. */
+function spawnAndDestroy({ server, world }: Game, profile: Profile<Coins>, call: () => unknown): void {
+	const caller = server.startScript(() => {
+		server.task.wait();
+		profile.edit(() => server.task.spawn(call));
+		caller.destroy();
+	});
+	world.wait(15);
 }
 
 const earn = ({ coins }: Coins) => ({ coins: coins + 1 });
@@ -168,6 +184,44 @@ export = () => {
 			server.startScript(() => roblox.robloxPlatform().task.delay(1, () => (hasRun = true))).destroy();
 			world.wait(2);
 			same(hasRun, true, "whether the timer has run");
+		});
+	});
+
+	it("a call that an edit has spawned finishes if its script is destroyed right after that edit", () => {
+		const pay = (data: { coins: number }) => (data.coins += 1);
+		let gift: Message<number>;
+		const calls: typeof CALLS = {
+			save: CALLS.save,
+			saveAll: CALLS.saveAll,
+			trade: CALLS.trade,
+			transaction: CALLS.transaction,
+			release: [5, (_, a) => a.release()],
+			close: [5, (driver) => driver.close()],
+			send: [6, () => gift.send(7, 1)],
+			escrow: [6, (driver, a) => stock(driver, "Hat", { count: 1, take: () => 1, give: pay }).run(a, undefined)],
+		};
+		for (const [name, [coins, call]] of pairs(calls)) {
+			playWith(OWNED, (lobby) => {
+				gift = lobby.driver.message<number>("gift", earn);
+				const [a, b] = [lobby.attach().join(7).profile, lobby.join(8).profile];
+				lobby.set(a, 5).unwrap();
+				spawnAndDestroy(lobby, b, () => call(lobby.driver, a, b));
+				// A message to a player on this server goes only to the log.
+				if (name === "send") lobby.save(a).unwrap();
+				same(lobby.coins(), coins, `the record after ${name}`);
+			});
+		}
+	});
+
+	it("so does a drop-in's message or trade", () => {
+		playWith(OWNED, (lobby) => {
+			const { profile } = lobby.attach().join();
+			const store = lobby.run(() => create(lobby.server.platform).New("Tables", { coins: 0 }));
+			const other = lobby.run(() => store.StartSessionAsync("a"));
+			lobby.run(() => other.MessageHandler((_, done) => [(other.Data.coins += 10), done()]));
+			spawnAndDestroy(lobby, profile, () => store.MessageAsync("a", {}));
+			spawnAndDestroy(lobby, profile, () => store.TradeAsync([other], () => (other.Data.coins += 1)));
+			same(other.Data.coins, 11, "the coins");
 		});
 	});
 };
