@@ -66,5 +66,6 @@ export function applyToDraft(draft: object, before: object, after: object): void
 export function pairTables(draft: unknown, frozen: unknown, sources: Sources): void {
 	if (!typeIs(frozen, "table") || !isWritable(draft) || sources.get(draft as object) === frozen) return;
 	sources.set(draft as object, frozen);
-	for (const [key, child] of frozen as Table) pairTables((draft as Table).get(key), child, sources);
+	for (const [key, child] of frozen as Table)
+		if (type(child) === "table") pairTables((draft as Table).get(key), child, sources);
 }

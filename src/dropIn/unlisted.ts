@@ -1,4 +1,4 @@
-import { BatonError, Extras, Platform } from "../frontEnd";
+import { addReachable, BatonError, Extras, Platform } from "../frontEnd";
 import { Author, COMMIT_CURE } from "./overwrites";
 import { scannerOf } from "./scanner";
 import { Session } from "./session";
@@ -21,22 +21,15 @@ function refusal(session: Session, what: string, problem: keyof typeof CAUSES): 
 	return refused;
 }
 
-function addTables(found: Set<object>, value: unknown): Set<object> {
-	if (typeIs(value, "buffer")) return found.add(value);
-	if (!typeIs(value, "table") || found.has(value)) return found;
-	found.add(value);
-	for (const [, child] of pairs(value)) addTables(found, child);
-	return found;
-}
-
 /**
  * Returns true if each `changed` table of an ended session is also part of the `Data` of an `open` session. The change
  * is then saved with that session, so the commit need not be rejected.
  */
 function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): boolean {
-	const inUse = addTables(
+	const inUse = addReachable(
 		new Set(),
 		open.map((session) => [session.data()]),
+		false,
 	);
 	return changed.every((each) => inUse.has(each));
 }

@@ -44,7 +44,7 @@ export { dataStoreLogUsersOf, isLogStore } from "../tails/logStore";
 export { NESTED_CURE } from "../transaction/whileReserved";
 export { checkColon, checkDot } from "../util/callStyle";
 export { Changes } from "../util/changes";
-export { Checkpoint } from "../util/checkpoint";
+export { addReachable, Checkpoint } from "../util/checkpoint";
 export { followOutside, runOutside, stayOutside } from "../util/deciding";
 export { errorText } from "../util/errorText";
 export { currentRun, findRun, FunctionRun, Role, runFunction, running } from "../util/functionRun";

@@ -105,7 +105,8 @@ export class SharedData<T extends object> implements CommitView {
 			return ok(undefined);
 		}
 		const { gate } = this.context;
-		const ran = this.runChange("edit", change, before, (changed) => {
+		const role = what === "profile.increment" || what === "profile.set" ? "field" : "edit";
+		const ran = this.runChange(role, change, before, (changed) => {
 			// The function, or a thread that it spawned, may have closed the profile.
 			const closed = closedError();
 			return closed !== undefined ? err(closed) : gate.validate(this.key, changed, before, undefined, change);

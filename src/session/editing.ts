@@ -120,6 +120,7 @@ export function checkEditResult(run: FunctionRun, result: DraftResult): void {
 export function unownedDraft(draft: object, onClose?: () => void): Closable {
 	return {
 		tables: draft,
+		takesWrites: true,
 		savepoint(): Savepoint {
 			const tables = new Checkpoint([draft], true);
 			return { tables, restore: () => tables.restore() };

@@ -1,4 +1,4 @@
-import { Checkpoint } from "../util/checkpoint";
+import { addReachable, Checkpoint } from "../util/checkpoint";
 import { FunctionRun, running } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
 import { reportMistake } from "../util/mistakes";
@@ -10,33 +10,46 @@ import { ProfileName } from "./profileErrors";
 // A nested call can replace a table that the outer function still holds. A later write to that table, or to one inside
 // it, is a *lost write*: it changes no profile. Nothing here yields.
 
-/** Tables that a nested call has replaced in the draft of the profile `name`, with their contents at that time. */
+/** Tables that a nested call has replaced in the draft of the profile `name`. */
 interface Replaced {
 	readonly name: ProfileName;
-	readonly tables: Checkpoint;
+	readonly tables: ReadonlySet<object>;
 }
 
 /** A run that has opened drafts. */
 export interface DraftRun extends FunctionRun {
-	replaced?: ReadonlyArray<Replaced>;
+	replaced?: Array<Replaced>;
+	/** The contents of each replaced table when it was replaced, or last stored. */
+	contents?: Checkpoint;
 }
 
 /** Watches the tables and buffers in `values`, which a nested call has replaced in a draft of `run`. */
 export function watchReplaced(run: DraftRun, name: ProfileName, values: ReadonlyArray<defined>): void {
 	if (values.isEmpty()) return;
-	const tables = new Checkpoint([values], true);
-	for (const draft of opened) {
-		const attached = draft.savepoint();
-		if (attached !== undefined) tables.forget(attached.tables);
+	const attached = new Set<object>();
+	for (const draft of opened) if (draft.takesWrites) addReachable(attached, draft.tables, true);
+	const tables = addReachable(new Set(), values, true);
+	const contents = (run.contents ??= new Checkpoint([]));
+	for (const each of tables) {
+		if (attached.has(each) || contents.has(each)) tables.delete(each);
+		else contents.record(each);
 	}
-	run.replaced = [...(run.replaced ?? []), { name, tables }];
+	(run.replaced ??= []).push({ name, tables });
+}
+
+/** Undoes all but the first `count` entries of {@link watchReplaced}, for a rollback. */
+export function unwatchReplaced({ replaced = [], contents }: DraftRun, count: number): void {
+	while (replaced.size() > count) for (const each of replaced.pop()!.tables) contents!.forget(each);
 }
 
 /** Call this when `value` goes into any profile. The writes to its tables so far are then not lost. */
 export function noteStored(value: unknown): void {
-	let stored: Checkpoint | undefined;
+	let stored: Set<object> | undefined;
 	for (let run: DraftRun | undefined = running.run || undefined; run !== undefined; run = run.parent) {
-		for (const { tables } of run.replaced ?? []) tables.advance((stored ??= new Checkpoint([{ value }])));
+		const { contents } = run;
+		if (contents === undefined) continue;
+		stored ??= addReachable(new Set(), { value }, false);
+		for (const each of stored) if (contents.has(each)) contents.record(each);
 	}
 }
 
@@ -45,7 +58,8 @@ export function reportLostWrites(run: DraftRun, drafts: object): void {
 	noteStored(drafts);
 	if (run.replaced === undefined) return;
 	for (const outer of opened) noteStored(outer.tables);
-	const lost = run.replaced.find(({ tables }) => !tables.isUnchanged());
+	const changed = run.contents!.changed();
+	const lost = run.replaced.find(({ tables }) => changed.some((each) => tables.has(each)));
 	if (lost === undefined) return;
 	reportMistake(run, {
 		code: "lost_write",

@@ -25,7 +25,7 @@ import { BlindUpdates, isBlind } from "./blindUpdates";
 import { DataField } from "./dataField";
 import { checkEditResult, Edit, StagedData } from "./editing";
 import { FieldChange } from "./fields";
-import { DraftRun, noteStored, reportReverted, watchReplaced } from "./lostWrites";
+import { DraftRun, noteStored, reportReverted, unwatchReplaced, watchReplaced } from "./lostWrites";
 import { ProfileName } from "./profileErrors";
 
 type Table = Map<defined, unknown>;
@@ -55,8 +55,8 @@ export interface DraftHost {
  * No method yields.
  */
 export class OpenDraft implements Closable {
-	/** True while nested calls change this draft. False once the outer function has returned. */
-	public takesCalls!: boolean;
+	/** True while writes and nested calls change this draft. False once the outer function has returned. */
+	public takesWrites!: boolean;
 	/** Called for each nested call that changes the draft. */
 	public onJoin?: () => void;
 	private readonly host!: DraftHost;
@@ -102,7 +102,7 @@ export class OpenDraft implements Closable {
 		sources: Sources,
 	): OpenDraft {
 		const fields = {
-			takesCalls: true,
+			takesWrites: true,
 			host,
 			run: running.run,
 			outer,
@@ -123,7 +123,7 @@ export class OpenDraft implements Closable {
 	 */
 	public linger(staged: StagedData): void {
 		this.staged = staged;
-		this.takesCalls = false;
+		this.takesWrites = false;
 		this.host.setDraft(this);
 		opened.push(this);
 	}
@@ -132,17 +132,16 @@ export class OpenDraft implements Closable {
 		this.host.setDraft(this.outer);
 	}
 
-	public savepoint(): Savepoint | undefined {
-		if (!this.takesCalls) return undefined;
+	public savepoint(): Savepoint {
 		const { snapshot, lastRead, hasDirectWrites, blindResult, run } = this;
-		const { replaced } = run;
+		const watched = run.replaced?.size() ?? 0;
 		const tables = new Checkpoint([this.tables], true);
 		const restore = (): void => {
 			tables.restore();
 			this.setSnapshot(snapshot, lastRead);
 			this.blindResult = blindResult;
 			this.hasDirectWrites = hasDirectWrites;
-			run.replaced = replaced;
+			unwatchReplaced(run, watched);
 		};
 		return { tables, restore };
 	}
@@ -197,6 +196,8 @@ export class OpenDraft implements Closable {
 		const write = (value: unknown): unknown => (this.tables as Table).set(change.field, value);
 		const value = change.valueAfter(old);
 		write(value);
+		const data = this.folded();
+		this.noteDirectWrites(table.clone(data as Table).set(change.field, old));
 		const isStorableBefore = (): boolean => {
 			write(old);
 			const isStorable = this.preview(this.folded()).success;
@@ -204,7 +205,7 @@ export class OpenDraft implements Closable {
 			return isStorable;
 		};
 		// Store a writable copy, since the outer function may write to the value and it may contain frozen tables.
-		const kept = this.keep(isStorableBefore, () => write(writableCopy(value)));
+		const kept = this.keep(data, isStorableBefore, () => write(writableCopy(value)));
 		if (!kept.success) write(old);
 		else if (typeIs(old, "table") || typeIs(old, "buffer")) watchReplaced(this.run, this.host.name, [old]);
 		return kept;
@@ -220,6 +221,7 @@ export class OpenDraft implements Closable {
 		if (keys === undefined) thawAll(tables as Table, sources, new Set());
 		else thawAlong(tables as Table, keys, sources);
 		const before = this.folded();
+		this.noteDirectWrites(before);
 		return this.runNested("profile.edit", by, (run, checkpoint) => {
 			const answer = by(tables);
 			const changed = checkpoint.changed();
@@ -232,7 +234,7 @@ export class OpenDraft implements Closable {
 				for (const each of changed)
 					if (typeIs(each, "table") && attached.has(each)) copyInserted(each as Table, isOwn);
 			};
-			const kept = this.keep(() => this.preview(before).success, copyAllInserted);
+			const kept = this.keep(this.folded(), () => this.preview(before).success, copyAllInserted);
 			if (kept.success)
 				checkEditResult(run, { by, returned, before, after: changed.isEmpty() ? before : kept.value });
 			return kept;
@@ -243,13 +245,14 @@ export class OpenDraft implements Closable {
 	public update(change: (data: object) => unknown): Result<object> {
 		const { name, gate, platform } = this.host;
 		this.join("profile.update");
+		const before = this.folded();
+		this.noteDirectWrites(before);
 		if (isBlind(change) && this.wasWrittenDirectly()) {
 			const text =
 				`Baton: profile.update was called inside a function that has written to its draft of "${name.key}", and ` +
 				`would overwrite that. Build the new data from the parameter of update's function`;
 			error(text, 3);
 		}
-		const before = this.folded();
 		const given = this.preview(before);
 		if (!given.success) return err(gate.refusals.report(given.error));
 		return this.runNested("profile.update", change, (run) => {
@@ -289,7 +292,11 @@ export class OpenDraft implements Closable {
 				0,
 			);
 		this.run.hasNestedCalls = true;
-		this.hasDirectWrites ||= !sameData(this.shown(), this.tables);
+	}
+
+	/** Call this with the draft's contents before a nested call. Folded data compares quickly, as it shares tables. */
+	private noteDirectWrites(before: object): void {
+		this.hasDirectWrites ||= !sameData(this.shown(), before);
 	}
 
 	private wasWrittenDirectly(): boolean {
@@ -317,12 +324,11 @@ export class OpenDraft implements Closable {
 	}
 
 	/**
-	 * Finishes a nested call. Returns an error if that made the draft unstorable, and the caller must then undo it. If
-	 * the draft was already unstorable, such as an array that the outer function is still filling, the change stays and
-	 * is validated at the end.
+	 * Finishes a nested call, after which the draft folds to `data`. Returns an error if the call made it unstorable, and
+	 * the caller must then undo it. If the draft was already unstorable, such as an array that the outer function is
+	 * still filling, the change stays and is validated at the end.
 	 */
-	private keep(isStorableBefore: () => boolean, onStorable: () => void): Result<object> {
-		const data = this.folded();
+	private keep(data: object, isStorableBefore: () => boolean, onStorable: () => void): Result<object> {
 		const previewed = this.preview(data);
 		if (previewed.success) onStorable();
 		else if (isStorableBefore()) return err(this.host.gate.refusals.report(previewed.error));

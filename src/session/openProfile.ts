@@ -164,7 +164,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>> {
 		checkColon(this, OpenProfile);
 		const edit = readEdit("profile.edit", change, path);
-		if (this.draft !== false && this.draft.takesCalls) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
+		if (this.draft !== false && this.draft.takesWrites) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
 		return this.apply("profile.edit", updateFor(edit, this.drafting), change);
 	}
 
@@ -195,7 +195,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		checkColon(this, OpenProfile);
 		if (!typeIs(change, "function"))
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 2);
-		if (this.draft !== false && this.draft.takesCalls)
+		if (this.draft !== false && this.draft.takesWrites)
 			return this.draft.update(change as Callback) as Result<DeepReadonly<T>>;
 		return this.apply("profile.update", (data) => this.updated(change, data), change);
 	}
@@ -273,7 +273,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	}
 
 	private applyToField(change: FieldChange): Result<DeepReadonly<T>> {
-		if (this.draft !== false && this.draft.takesCalls)
+		if (this.draft !== false && this.draft.takesWrites)
 			return this.draft.changeField(change) as Result<DeepReadonly<T>>;
 		const { gate } = this.session.context;
 		const refusal = this.refusal(change.what) ?? change.refusal(gate, this.key, this.data);
@@ -300,7 +300,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const refusal = this.refusal(what);
 		if (refusal !== undefined) return refusal;
 		this.isUpdating = true;
-		const before = this.staged() ?? this.session.live.latest;
+		const before = (running.run && this.staged()) || this.session.live.latest;
 		const keeps =
 			step === undefined
 				? this.endUpdate

@@ -30,6 +30,23 @@ function differs(source: Table, copy: Table): boolean {
 	return count !== copy.size();
 }
 
+/** Adds the tables and buffers that are reachable from `root` to `found`. With `skipsFrozen`, stops at frozen tables. */
+export function addReachable(found: Set<object>, root: object, skipsFrozen: boolean): Set<object> {
+	const open = [root];
+	found.add(root);
+	while (!open.isEmpty()) {
+		for (const [, child] of pairs(open.pop() as Map<unknown, object>)) {
+			const kind = type(child);
+			if (kind === "buffer") found.add(child);
+			else if (kind === "table" && !found.has(child) && !(skipsFrozen && isFrozen(child))) {
+				found.add(child);
+				open.push(child);
+			}
+		}
+	}
+	return found;
+}
+
 /**
  * Records the contents of tables and buffers, and restores them in place so that the game's references stay valid. No
  * method yields.
@@ -127,16 +144,15 @@ export class Checkpoint {
 		return replaced;
 	}
 
-	/** Stops tracking the tables and buffers that `other` has recorded too. */
-	public forget(other: Checkpoint): void {
-		for (const [source] of other.tables) this.tables.delete(source);
-		for (const [bytes] of other.buffers) this.buffers.delete(bytes);
+	/** Records the current contents of one table or buffer, without the tables inside it. */
+	public record(value: object): void {
+		if (typeIs(value, "buffer")) this.buffers.set(value, buffer.tostring(value));
+		else this.tables.set(value as Table, rawCopy(value as Table));
 	}
 
-	/** Replaces the recorded contents with those in `later`, for each table and buffer that both checkpoints have. */
-	public advance(later: Checkpoint): void {
-		for (const [source, copy] of this.tables) this.tables.set(source, later.tables.get(source) ?? copy);
-		for (const [bytes, text] of this.buffers) this.buffers.set(bytes, later.buffers.get(bytes) ?? text);
+	public forget(value: object): void {
+		this.tables.delete(value as Table);
+		this.buffers.delete(value as buffer);
 	}
 
 	public restore(): void {

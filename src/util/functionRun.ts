@@ -10,12 +10,13 @@ import { warnOnce } from "./warnings";
  * What a function of the game runs for:
  *
  * - `edit`: an edit or update, an escrow's `take` or `decide`, or the listeners of an undo event.
+ * - `field`: a lockless `increment` or `set`, which cannot write to an enclosing draft.
  * - `commit`: a trade or transaction.
  * - `product`: a purchase.
  * - `lenient`: a message, `fill`, `give`, `refund` or the rerun of a lockless edit. Mistakes only warn there, since a
  *   throw would withhold goods or lock a player out.
  */
-export type Role = "edit" | "commit" | "product" | "lenient";
+export type Role = "edit" | "field" | "commit" | "product" | "lenient";
 
 /**
  * One call of a game's function that changes data. Runs nest and never yield, so they form a stack.
@@ -105,10 +106,7 @@ export function currentRun(): FunctionRun {
 
 function saveDrafts(): Map<Closable, Savepoint> {
 	const savepoints = new Map<Closable, Savepoint>();
-	for (const draft of opened) {
-		const savepoint = draft.savepoint();
-		if (savepoint !== undefined) savepoints.set(draft, savepoint);
-	}
+	for (const draft of opened) if (draft.takesWrites) savepoints.set(draft, draft.savepoint());
 	return savepoints;
 }
 

@@ -52,8 +52,10 @@ export interface Savepoint {
 /** A draft that a callback keeps open for as long as it runs. */
 export interface Closable {
 	readonly tables: object;
-	/** Records the draft's state. Returns undefined if writes to it no longer count. */
-	savepoint(): Savepoint | undefined;
+	/** False once writes to `tables` no longer count. */
+	readonly takesWrites: boolean;
+	/** Records the draft's state. */
+	savepoint(): Savepoint;
 	close(): void;
 }
 

@@ -1,4 +1,5 @@
 import { create } from "../../../src/dropIn/profileStore";
+import { unownedDraft } from "../../../src/session/editing";
 import { opened } from "../../../src/util/noYield";
 import { expectText, same } from "../assertions";
 import { COMMITS, defaults, DELIVERIES, EDITS, forEachWay, Ways, withScene } from "./scene";
@@ -47,15 +48,7 @@ export = () => {
 	it("a draft that outlives the outermost run is reported as a bug, and closed", () => {
 		let isClosed = false;
 		const [, problem] = pcall(withScene, {}, ({ ann }) => {
-			opened.push({
-				tables: {},
-				savepoint() {
-					return undefined;
-				},
-				close() {
-					isClosed = true;
-				},
-			});
+			opened.push(unownedDraft({}, () => (isClosed = true)));
 			ann.edit(() => {});
 		});
 		expectText(tostring(problem), "outlived the outermost run");
