@@ -233,7 +233,12 @@ export class World {
 	/** Notes an error that ended a thread. */
 	public threadError(server: string, cause: unknown, traceback: string, thread?: thread): void {
 		if (thread !== undefined && thread === this.bodyThread) return this.bodyBroke(cause, traceback);
-		this.threadErrors.push({ at: this.now(), server, message: tostring(cause), traceback });
+		// Roblox shows no text for a thrown table. Keep it after Roblox's words, since specs match expected errors by it.
+		const text = tostring(cause);
+		const message = typeIs(cause, "table")
+			? `Error occurred, no output from Luau. (Roblox does not show: ${text})`
+			: text;
+		this.threadErrors.push({ at: this.now(), server, message, traceback });
 	}
 
 	/** Keeps the traceback of an error that is about to be rethrown elsewhere. */

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { FunctionRun, hasEditedOthers } from "../util/functionRun";
 import { gameLine } from "../util/gameLine";
-import { reportMistake } from "../util/mistakes";
+import { Mistake, reportMistake } from "../util/mistakes";
 import { sameData } from "../util/sameData";
 import { warnOnce } from "../util/warnings";
 import { stepTo } from "./check/unstorable";
@@ -88,6 +88,33 @@ export function isRefusal(returned: unknown): boolean {
 	return returned === false || isNotProcessedYet(returned);
 }
 
+/** Returns true for a table such as `{ success = false }`, by which many games report a failure. */
+export function isFailure(returned: unknown): boolean {
+	return typeIs(returned, "table") && rawget(returned, "success") === false;
+}
+
+/** Names a return value in a warning. */
+function describeReturn(returned: unknown): string {
+	if (returned === undefined) return "nothing";
+	return typeIs(returned, "string") ? "a string" : isFailure(returned) ? "{ success = false }" : tostring(returned);
+}
+
+function contains(data: unknown, value: unknown, seen = new Set<object>()): boolean {
+	if (sameData(data, value)) return true;
+	if (!typeIs(data, "table") || seen.has(data)) return false;
+	seen.add(data);
+	for (const [key, child] of pairs(data)) if (key === value || contains(child, value, seen)) return true;
+	return false;
+}
+
+/**
+ * Returns true for a string or a failure table that is not in `data`. An arrow function returns one that is in the data
+ * by accident, as in `(data) => (data.title = "King")`.
+ */
+export function isLikelyCancel(returned: unknown, data: object): boolean {
+	return (typeIs(returned, "string") || isFailure(returned)) && !contains(data, returned);
+}
+
 /** What the game's function `by` has done with a draft of `before`. */
 export interface DraftResult {
 	readonly by: Callback;
@@ -96,13 +123,16 @@ export interface DraftResult {
 	readonly after: object;
 }
 
-/** Reports a function that tried to cancel after a change, although its return value is ignored. Throws if strict. */
+/**
+ * Reports a function that tried to cancel after a change, although its return value is ignored. Throws if strict,
+ * except for a failure table: a failed upgrade may rightly cost its price.
+ */
 export function reportIgnoredCancel(
 	run: FunctionRun,
 	{ by, returned, before, after }: DraftResult,
 	hasChangedOthers?: boolean,
 ): void {
-	if (!isRefusal(returned)) return;
+	if (!isRefusal(returned) && !(isFailure(returned) && isLikelyCancel(returned, [before, after]))) return;
 	// `(data) => (data.music = false)` returns false by accident.
 	const path = changedPath(after, before, returned === false ? false : undefined);
 	if (path === undefined && !(hasChangedOthers ?? hasEditedOthers(run))) return;
@@ -110,13 +140,13 @@ export function reportIgnoredCancel(
 		run,
 		{
 			code: "cancel_ignored",
-			problem: `the function at ${gameLine(by)} returned ${returned} after a change`,
+			problem: `the function at ${gameLine(by)} returned ${describeReturn(returned)} after a change`,
 			effect:
 				"That does not cancel the call, so its change of " +
 				`${path !== undefined ? `data${path}` : "another profile"} is kept`,
 			fix: "Check before you write, or throw. If the change is intended, return nothing",
 		},
-		run.role !== "product" || returned !== false,
+		isRefusal(returned) && (run.role !== "product" || returned !== false),
 	);
 }
 
@@ -129,18 +159,21 @@ export function warnOfReturnedData(platform: Platform, { by, returned, before, a
 /** Guesses whether a function that changed nothing meant to decline. One without parameters is a deliberate no-op. */
 export function seemsToRefuse(change: Callback, returned: unknown): boolean {
 	return (
-		isRefusal(returned) || typeIs(returned, "string") || (returned === undefined && debug.info(change, "a")[0] > 0)
+		isRefusal(returned) ||
+		isFailure(returned) ||
+		typeIs(returned, "string") ||
+		(returned === undefined && debug.info(change, "a")[0] > 0)
 	);
 }
 
-/** Warns if a message's handler changed nothing and returned false, which still consumes the message. */
+/** Warns if a message's handler changed nothing and reported a failure, which still consumes the message. */
 export function warnOfEmptyMessage(platform: Platform, change: Callback, returned: unknown, value: unknown): void {
 	// A message without a value has nothing to lose, and its handler often just assigns false to a flag.
-	if (returned !== false || value === undefined || value === false) return;
+	if ((returned !== false && !isFailure(returned)) || value === undefined || value === false) return;
 	warnOnce(
 		platform,
 		"cancel_ignored",
-		`Baton: the message's function at ${gameLine(change)} returned false and changed nothing, but the ` +
+		`Baton: the message's function at ${gameLine(change)} returned ${describeReturn(returned)} and changed nothing, but the ` +
 			"message is used up. To keep it for the next load, throw. If this is intended, return nothing",
 		{},
 		`used up ${gameLine(change)}`,
@@ -163,34 +196,34 @@ export interface Deed {
 	readonly before: ReadonlyArray<object>;
 	readonly after: ReadonlyArray<object>;
 	readonly hasChangedOthers: boolean;
-}
-
-function contains(data: unknown, text: string, seen = new Set<object>()): boolean {
-	if (!typeIs(data, "table") || seen.has(data)) return data === text;
-	seen.add(data);
-	for (const [key, child] of pairs(data)) if (key === text || contains(child, text, seen)) return true;
-	return false;
+	readonly hasSent?: boolean;
 }
 
 /**
  * Reports a trade's or transaction's function that probably meant to cancel, but did not return false. That is assumed
- * if it returned nothing after changing fewer than `fewest` profiles, or a string after changing at most one, unless it
- * changed as many as its call lists. Strict mode throws only for a string that is not in the data.
+ * for {@link isLikelyCancel}, and if it has stopped short: it sent no message, changed fewer profiles than its call
+ * lists, and returned nothing after fewer than `fewest` or a string after at most one. Returns true if it reported.
  */
-export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number): void {
-	const { returned, before, after, hasChangedOthers } = deed;
+export function reportEarlyReturn(run: FunctionRun, deed: Deed, fewest: number): boolean {
+	const { returned, before, after, hasChangedOthers, hasSent } = deed;
 	const changed = after.filter((data, index) => data !== before[index]).size();
 	const enough = returned === undefined ? fewest : typeIs(returned, "string") ? 2 : 0;
-	if (changed + (hasChangedOthers ? 1 : 0) >= math.min(enough, before.size())) return;
-	reportMistake(
-		run,
-		{
-			code: "cancel_ignored",
-			problem: `the function at ${gameLine(run.by)} returned ${returned === undefined ? "nothing" : "a string"}`,
-			effect: `That commits its trade or transaction, after changing ${changed} of ${before.size()} profiles`,
-			fix: "Return false to cancel, or true if this is intended",
-		},
-		// Do not throw for a string in the data: `(data) => (data.title = "King")` returns one by accident.
-		typeIs(returned, "string") && !contains([before, after], returned),
-	);
+	const isShort = hasSent !== true && changed + (hasChangedOthers ? 1 : 0) < math.min(enough, before.size());
+	const isCancel = isLikelyCancel(returned, [before, after]);
+	if (!isShort && !isCancel) return false;
+	const mistake = committedCancel(run.by, returned);
+	const effect = `${mistake.effect}, after changing ${changed} of ${before.size()} profiles`;
+	// Strict mode needs both signs to throw, since a correct trade may return "Sent.".
+	reportMistake(run, { ...mistake, effect }, isShort && isCancel);
+	return true;
+}
+
+/** Describes a function of a commit whose return value looks like a cancel. */
+export function committedCancel(by: Callback, returned: unknown): Mistake {
+	return {
+		code: "cancel_ignored",
+		problem: `the function at ${gameLine(by)} returned ${describeReturn(returned)}`,
+		effect: "That commits its trade or transaction",
+		fix: "Return false to cancel, or true if this is intended",
+	};
 }

@@ -98,8 +98,14 @@ class Trade implements TableChange {
 		if (!hosts.every(({ session }, index) => session!.scanOutcome(author, before[index])))
 			return this.stop("too_large");
 		const after = hosts.map(({ session }) => session!.lastSnapshot());
-		if (ran.ok && mail.isEmpty()) {
-			const deed = { returned: ran.value, before, after, hasChangedOthers: extras.hasChangedOthers };
+		if (ran.ok) {
+			const deed = {
+				returned: ran.value,
+				before,
+				after,
+				hasChangedOthers: extras.hasChangedOthers,
+				hasSent: !mail.isEmpty(),
+			};
 			// This can throw if the function has edited a profile of a strict driver.
 			const [isOk, mistake] = pcall(reportEarlyReturn, extras.run, deed, 2);
 			if (!isOk) {

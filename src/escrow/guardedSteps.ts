@@ -1,4 +1,4 @@
-import { looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../data/slips";
+import { isFailure, looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../data/slips";
 import { Platform } from "../platform/platform";
 import { Checkpoint } from "../util/checkpoint";
 import { gameLine, standingFor } from "../util/gameLine";
@@ -51,6 +51,14 @@ export function warnOfBareDecline(platform: Platform, name: string, what: "take"
 	);
 }
 
+function warnOfFailedOrder(platform: Platform, name: string, take: Callback): void {
+	const place = gameLine(take);
+	const text =
+		`Baton: "take" of "${name}" at ${place} returned { success = false }, which counts as an order. ` +
+		"Return false to decline. If this is intended, rename that field";
+	warnOnce(platform, "escrow_step_return", text, {}, `orders ${place}`);
+}
+
 /** Wraps the game's steps so that they throw or warn on mistakes that would lose a payment or give goods for free. */
 export function guardedSteps(platform: Platform, name: string, { take, give, refund }: Steps): Steps {
 	return {
@@ -59,6 +67,7 @@ export function guardedSteps(platform: Platform, name: string, { take, give, ref
 			const order = resultOf(take, take(data, input));
 			if (order === undefined && !before.isUnchanged()) warnOfBareDecline(platform, name, "take", take);
 			if (order === undefined || order === false) return order;
+			if (isFailure(order)) warnOfFailedOrder(platform, name, take);
 			// Only warn: a valid order can happen to have the same fields as the player's data.
 			if (before.isUnchanged()) warnOfIgnoredData(platform, take, order, data);
 			else if (refund === undefined) error(missingRefund(name), 0);

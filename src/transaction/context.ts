@@ -9,7 +9,7 @@ import {
 	watchingDrafts,
 } from "../session/editing";
 import { DeepReadonly } from "../data/deepReadonly";
-import { reportEarlyReturn } from "../data/slips";
+import { committedCancel, isLikelyCancel, reportEarlyReturn } from "../data/slips";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { LocklessProfile } from "../lockless/locklessProfile";
 import { Message } from "../message/message";
@@ -24,6 +24,7 @@ import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { onRollback, runFunction } from "../util/functionRun";
+import { Mistake, reportMistake } from "../util/mistakes";
 import { valueOf } from "../util/noYield";
 import { resultOf } from "../util/promises";
 import { Participant } from "./participant";
@@ -96,6 +97,8 @@ export class Staging implements TransactionContext {
 	 * end, so `run` does not warn about a transaction that returns nothing and changes nothing.
 	 */
 	private hasWholeEdit = false;
+	/** The first `ctx.edit` whose function seemed to cancel. It is reported if the transaction is not cancelled. */
+	private ignoredCancel?: Mistake;
 
 	public constructor(
 		private readonly participants: ReadonlyArray<Participant>,
@@ -122,9 +125,12 @@ export class Staging implements TransactionContext {
 		// Skip the edit. Nothing will be committed, and rejected data may contain a cycle.
 		if (this.refused !== undefined || this.isCancelled) return;
 		const staged = this.staged.get(handle);
+		const before = this.get(profile);
 		const call = ([draft]: Array<object>): unknown => {
 			const returned = resultOf(edit.change, edit.change(draft));
 			this.hasWholeEdit ||= returned === true || typeIs(returned, "number");
+			if (isLikelyCancel(returned, [before, draft]))
+				this.ignoredCancel ??= committedCancel(edit.change, returned);
 			return returned;
 		};
 		let joined: JoinedDraft | undefined;
@@ -137,7 +143,7 @@ export class Staging implements TransactionContext {
 		};
 		// The transaction's own guard against yields does not cover an async function, which runs in another thread.
 		const ran = runFunction(platform, { role: "edit", by: edit.change, keeps }, () =>
-			editedTogether(edit, [this.get(profile)], owners, call, platform),
+			editedTogether(edit, [before], owners, call, platform),
 		);
 		const changed = valueOf(ran, "the function given to ctx.edit", 3);
 		if (isOverwritten) error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
@@ -192,10 +198,12 @@ export class Staging implements TransactionContext {
 		for (const each of this.participants) this.watchReads(each, each.context.gate.forGame(each.data()));
 		const returned: unknown = resultOf(process, process(this));
 		extras.onReturn((hasChangedOthers) => {
-			if (this.isCancelled || this.refused !== undefined || !this.sends.isEmpty()) return;
+			if (returned === false || this.isCancelled || this.refused !== undefined) return;
 			const before = this.participants.map((each) => each.data());
 			const after = this.result(false).map(({ data }) => data);
-			reportEarlyReturn(extras.run, { returned, before, after, hasChangedOthers }, this.hasWholeEdit ? 0 : 1);
+			const deed = { returned, before, after, hasChangedOthers, hasSent: !this.sends.isEmpty() };
+			if (reportEarlyReturn(extras.run, deed, this.hasWholeEdit ? 0 : 1)) return;
+			if (this.ignoredCancel !== undefined) reportMistake(extras.run, this.ignoredCancel, false);
 		});
 		return returned;
 	}

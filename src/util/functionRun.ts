@@ -160,13 +160,14 @@ export function rollBack(platform: Platform, undo: () => void): void {
 	events.isPaused = events.isMuted = false;
 }
 
-/** Warns that a failed run has edited other profiles or started a call, and that this stays in effect. */
-export function warnOfKeptEdits({ platform, by }: FunctionRun): void {
+/** Warns that a failed run has edited other profiles or started a call, unless an enclosing run undoes that. */
+export function warnOfKeptEdits({ platform, by, parent }: FunctionRun): void {
 	const text =
 		`Baton: the function at ${gameLine(by)} failed, but its changes to other profiles were kept, ` +
 		"which can duplicate or destroy items. Change them after it has succeeded, or use a " +
 		"transaction. With the driver option strict, a failed edit undoes such changes";
-	warnOnce(platform, "partial_edit", text);
+	if (parent === undefined) warnOnce(platform, "partial_edit", text);
+	else platform.task.defer(() => isUndone(parent) || warnOnce(platform, "partial_edit", text));
 }
 
 /** Returns true if the current run has changed another profile, or the draft of another profile. */

@@ -21,8 +21,8 @@ export interface NotReturned {
 
 export type Ran<T> = Returned<T> | NotReturned;
 
-/** Matches Luau's error for a write to a frozen table, so that advice can be appended. */
-const READONLY = "attempt to modify a readonly table$";
+/** Luau's error for a write to a frozen table. */
+const READONLY = "attempt to modify a readonly table";
 const READONLY_CURE =
 	". Baton's data is read-only: write to the draft of edit, ctx.edit or editing(), within its path if it has one";
 
@@ -101,8 +101,11 @@ export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void,
 	undoable = outer;
 	if (opened.size() > openBefore) closeOpened(openBefore);
 	if (!isOk) {
-		const thrown = typeIs(sign, "string") ? sign.gsub(READONLY, `%0${READONLY_CURE}`)[0] : sign;
-		return { ok: false, yielded: false, message: errorText(thrown), thrown, traceback: traceOf(thread) };
+		const traceback = traceOf(thread);
+		const advised = typeIs(sign, "string") ? sign.gsub(`${READONLY}$`, `%0${READONLY_CURE}`)[0] : sign;
+		// A library function, such as `table.remove`, throws that error without a line.
+		const thrown = sign === READONLY ? `${advised}\n${traceback}` : advised;
+		return { ok: false, yielded: false, message: errorText(thrown), thrown, traceback };
 	}
 	if (sign === DONE) {
 		idle.push(thread);

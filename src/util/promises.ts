@@ -61,7 +61,11 @@ export function resultOf<R>(by: Callback, returned: R, keepsDraft = false): R {
 	const [isOk, value] = pcall(() => settledValue<R>(returned));
 	if (isOk) return value;
 	const isInCommit = findRun(run, ({ role }) => role === "commit" || role === "lenient")?.role === "commit";
-	if (!keepsDraft || isInCommit || isStrict(run)) error(value, 0);
+	if (!keepsDraft || isInCommit || isStrict(run)) {
+		// A Promise's error is usually a table, for which Roblox shows no text.
+		if (!typeIs(value, "string")) print(errorText(value));
+		error(value, 0);
+	}
 	reportMistake(run, {
 		code: "promise_rejected",
 		problem: `${author} returned a rejected Promise`,

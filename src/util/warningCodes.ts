@@ -68,7 +68,8 @@ const GAME_CODE = {
 	/**
 	 * Code read `profile.data` while a draft had changes that it [does not show](drafts.md#helper-functions). A check
 	 * such as `canAfford` then sees coins that are already spent.
-	 * @fix Read the draft instead, or make the changes with `increment`, `set` or a nested `edit`.
+	 * @fix Set [`strict`](drafts.md#strict-mode), read the draft instead, or make the changes with `increment`, `set` or
+	 * a nested `edit`.
 	 */
 	stale_read: "warning",
 	/**
@@ -97,7 +98,8 @@ const GAME_CODE = {
 	promise_rejected: "warning",
 	/**
 	 * Code calls `update` repeatedly with a function without parameters, and one call replaced a field that a commit,
-	 * escrow or message had changed.
+	 * escrow or message had changed. Nothing is lost if that call had just copied its data from `profile.data`, but
+	 * Baton cannot see that.
 	 * @fix Build the new data from the function's parameter. Let a [state store](state-stores.md) follow the profile.
 	 */
 	update_overwrote: "warning",

@@ -1,8 +1,8 @@
 import { create } from "../../../src/dropIn/profileStore";
 import { unownedDraft } from "../../../src/session/editing";
 import { opened } from "../../../src/util/noYield";
-import { expectText, same } from "../assertions";
-import { COMMITS, defaults, DELIVERIES, EDITS, forEachWay, Ways, withScene } from "./scene";
+import { expectText, same, thrownBy } from "../assertions";
+import { COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, Ways, withScene } from "./scene";
 
 const UNPRINTABLE = setmetatable({}, { __tostring: () => error("no text") });
 
@@ -53,5 +53,13 @@ export = () => {
 		});
 		expectText(tostring(problem), "outlived the outermost run");
 		same(isClosed, true, "the close");
+	});
+
+	it("a library function's write to frozen data names the game's line", () => {
+		withScene({ starter: { pets: [{ name: "cat" }] } }, ({ ann }) => {
+			const sell = () => ann.update((data) => ((data as Data).pets.shift() && data)!);
+			thrownBy(sell, "readonly table", "errors.spec:");
+			thrownBy(() => ann.edit(sell), "readonly table", "errors.spec:");
+		});
 	});
 };

@@ -274,4 +274,17 @@ export = () => {
 			});
 		});
 	});
+
+	it("a failed inner function warns of its kept edits only if the outer one keeps them too", () => {
+		withScene({}, (scene) => {
+			const { ann, bob } = scene;
+			const change = () => [bob.increment("coins", 1), fail()];
+			thrownBy(() => COMMITS["ctx.edit"](scene, change), "no luck");
+			scene.wait();
+			scene.expectWarnings();
+			transaction([ann], (ctx) => !pcall(() => ctx.edit(ann, change))[0]).unwrap();
+			scene.expectCoins("50, 51, 50");
+			scene.expectWarnings("partial_edit");
+		});
+	});
 };

@@ -4,7 +4,7 @@ import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create as createStore } from "../../../src/dropIn/profileStore";
 import { Platform } from "../../../src/platform/platform";
-import { expectText, failureOf, must, same } from "../assertions";
+import { expectText, failureOf, must, same, thrownBy } from "../assertions";
 import { Game } from "../game";
 
 type Library = typeof import("../../../src");
@@ -38,6 +38,19 @@ export = () => {
 		);
 		same(server.output.join(), failureOf(refused).message, "the output");
 		same(server.server.warnings.size(), 0, "the warnings");
+	});
+
+	it("a rejected Promise's error is printed, since Roblox shows no text for a thrown table", () => {
+		const server = new Cloud({ services: "fast" }).startServer({ scripts: false });
+		const baton = server.require<Library>(LIBRARY);
+		const driver = server.run(() => new baton.DataDriver({ name: "PlayerData", defaults: {}, strict: true }));
+		const profile = server.run(() => driver.load(1).unwrap());
+		const change: () => unknown = () => Promise.try(() => error("no such pet"));
+		thrownBy(
+			() => server.run(() => server.server.task.spawn(() => profile.edit(change))),
+			"Error occurred, no output from Luau.",
+		);
+		expectText(server.output.join(), "no such pet");
 	});
 
 	it("servers draw different numbers although the game seeds math.random alike, and a cloud's seed repeats them", () => {
