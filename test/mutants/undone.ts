@@ -6,6 +6,7 @@ import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
 const extras = (load: Load) => classOf<Extras>(load, "src/session/extras", "Extras");
+const liveData = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
 const posts = (load: Load) => classOf<BoundPosts>(load, "src/dropIn/boundPosts", "BoundPosts");
 const scriptedOnly = "no function of the search's games does so";
 
@@ -34,9 +35,17 @@ export const undone: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a failed draft keeps its edits of other profiles",
 		rules: ["E26"],
-		scriptedOnly,
-		breaks: (load) =>
-			replace(classOf<LiveData<object>>(load, "src/session/liveData", "LiveData"), "revert", () => () => {}),
+		breaks: (load) => replace(liveData(load), "revert", () => () => {}),
+	},
+	{
+		name: "a listener's reaction to an undo event is kept",
+		rules: ["E26"],
+		breaks: (load) => {
+			const { events } = load("src/util/pendingEvents") as { events: { isMuted: boolean } };
+			replace(liveData(load), "revert", (revert) => (each, before) => {
+				if (!events.isMuted) revert(each, before);
+			});
+		},
 	},
 	{
 		name: "a trade's message is freed before the decision",

@@ -29,6 +29,7 @@ export class Ledger {
 	public constructor(
 		public readonly world: World,
 		public readonly hasHandlers = false,
+		public readonly isStrict = false,
 	) {
 		this.findings = new Findings(world);
 		this.edits = new Judge(world, { stores: [PURSES], idsOf }, this.findings);

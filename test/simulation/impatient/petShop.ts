@@ -19,6 +19,8 @@ import { apply, GUILD, idsOf, JUNK, Move, NEW_PURSE, PLAYERS, Purse, PURSES } fr
 
 const PET_PRICE = 60;
 const GIFT_COINS = 35;
+/** More coins than any player can have, so that listeners recognize the events of a payment that must fail. */
+const FORTUNE = 1e6;
 const PRODUCT = 1;
 const LOCKLESS: Terms = { kind: "lockless", hasTails: false, saveSeconds: 30 };
 /** A commit changes all or none by itself, so it may be stored before the edits of others. */
@@ -45,6 +47,7 @@ export class PetShop {
 			name: PURSES,
 			defaults: NEW_PURSE,
 			platform,
+			strict: ledger.isStrict,
 		});
 		this.parcel = this.driver.message<Move>(
 			"parcel",
@@ -55,7 +58,11 @@ export class PetShop {
 		platform.players.PlayerAdded.Connect(({ UserId }) => joinedAt.set(keyOf(UserId), world.now()));
 		this.driver.onReady.connect((_player, profile) => {
 			const { key, data, onChanged } = profile;
-			if (ledger.hasHandlers) onChanged.connect(() => this.react(profile));
+			onChanged.connect((now, before) => {
+				// The audit would find this reward for an undo, if it were kept.
+				if (before.coins >= FORTUNE) profile.increment("coins", 1);
+				else if (now.coins < FORTUNE && ledger.hasHandlers) this.react(profile);
+			});
 			// One that goes on for a player who is back is no load.
 			if (!seen.has(profile)) ledger.edits.loaded({ server, key, ids: idsOf(data), since: joinedAt.get(key)! });
 			seen.add(profile);
@@ -100,14 +107,29 @@ export class PetShop {
 		this.edit(profile, this.ledger.move(act, profile.key, { coins: -PET_PRICE, gains: act.id }));
 	}
 
-	/** Two plain edits. */
+	/** Two plain edits. Every third gift follows a failed payment, and is made inside an edit of the giver. */
 	public give(giver: Profile<Purse>, getter: Profile<Purse> | LocklessProfile<Purse>, addsFirst: boolean): void {
 		if (!hasGift(giver.data)) return;
 		const act = this.ledger.begin("gift", this.server, false);
 		const [taken, added] = this.handOver(act, giver.data, giver.key, getter.key);
-		if (addsFirst) this.edit(getter, added);
-		this.edit(giver, taken);
-		if (!addsFirst) this.edit(getter, added);
+		const editBoth = (): void => {
+			if (addsFirst) this.edit(getter, added);
+			this.edit(giver, taken);
+			if (!addsFirst) this.edit(getter, added);
+		};
+		if (act.id % 3 !== 0) return editBoth();
+		pcall(() => giver.edit((data) => this.overpay(giver, data, getter)));
+		this.expectAtOnce(giver.key, () => giver.edit(editBoth));
+	}
+
+	/** Pays more than `draft` has, and throws. */
+	private overpay(giver: Profile<Purse>, draft: Purse, getter: Transactable<Purse>): never {
+		// Without `strict`, only a draft that took a nested call undoes its edits of other profiles.
+		if (this.ledger.isStrict) draft.coins -= FORTUNE;
+		else giver.increment("coins", -FORTUNE);
+		getter.edit((data) => (data.coins += FORTUNE));
+		this.ledger.count("payment undone");
+		error("too poor");
 	}
 
 	/** The game itself pays into the guild. Yields. */
@@ -237,7 +259,12 @@ export class PetShop {
 
 	/** Every other act changes its draft through helpers that know only the profile. */
 	private applyTo(profile: Transactable<Purse>, draft: Purse, move: Move): void {
-		if (profile === this.guild || move.act % 2 === 0) return apply(draft, move);
+		if (profile === this.guild || move.act % 2 === 0) {
+			apply(draft, move);
+			if (this.ledger.isStrict && !profile.data!.acts.includes(move.act))
+				this.ledger.breaks(`a strict draft of ${profile.key} is not shown`);
+			return;
+		}
 		const { acts } = draft;
 		const own = profile as Profile<Purse>;
 		const coins = draft.coins + move.coins;

@@ -1,67 +1,29 @@
 import { SeededRandom } from "../../../kit/cloud/random";
 import { editing, Profile, trade } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
 import { deepClone } from "../../../src/util/deepClone";
+import { sameData } from "../../../src/util/sameData";
 import { must, same } from "../assertions";
-import { Data, Scene, withScene } from "./scene";
+import { Call, DROP_IN, expected, GUILD, randomCall, Transfer } from "./randomCalls";
+import { Data, defaults, flagged, Scene, withScene } from "./scene";
 
-const METHODS = ["direct", "field", "edit", "update"] as const;
-const ENDINGS = ["return", "return", "return", "throw", "cancel"] as const;
-
-/** Moves coins, and a pet if there is one. It throws if one half is rejected. */
-interface Transfer {
-	readonly from: number;
-	readonly to: number;
-	readonly coins: number;
-	readonly method: (typeof METHODS)[number];
-	readonly creditsFirst: boolean;
-}
-
-/** An edit of one profile or a trade of two, whose failure the caller ignores. */
-interface Call {
-	readonly owners: ReadonlyArray<number>;
-	readonly steps: ReadonlyArray<Transfer | Call>;
-	readonly ending: (typeof ENDINGS)[number];
-}
-
-function randomCall(random: SeededRandom, depth: number): Call {
-	const pair = (from = random.integer(0, 2)) => [from, (from + random.integer(1, 2)) % 3];
-	const steps = new Array<Transfer | Call>();
-	for (const _ of $range(1, random.integer(1, 3))) {
-		const [from, to] = pair();
-		const method = METHODS[random.integer(0, 3)];
-		const transfer = { from, to, method, coins: random.integer(1, 45), creditsFirst: random.chance(0.5) };
-		steps.push(depth < 3 && random.chance(0.45) ? randomCall(random, depth + 1) : transfer);
-	}
-	const owners = depth === 0 && random.chance(0.2) ? pair() : [random.integer(0, 2)];
-	return { owners, steps, ending: ENDINGS[random.integer(0, 4)] };
-}
-
-/** Returns what `call` makes of plain tables. `open` lists the profiles whose check waits for an outer call. */
-function expected(call: Call, before: Array<Data>, open: ReadonlyArray<number>, strict: boolean): Array<Data> {
-	const inside = [...open, ...call.owners];
-	let all = deepClone(before) as Array<Data>;
-	for (const step of call.steps) {
-		if ("steps" in step) {
-			all = expected(step, all, inside, strict);
-			continue;
-		}
-		const [from, to] = [all[step.from], all[step.to]];
-		from.coins -= step.coins;
-		to.coins += step.coins;
-		if (!from.pets.isEmpty()) to.pets.push(from.pets.shift()!);
-		if (from.coins < 0 && !inside.includes(step.from)) return before;
-	}
-	const isCancelled = call.ending === "cancel" && (strict || call.owners.size() === 2);
-	const isRejected = call.owners.some((owner) => all[owner].coins < 0 && !open.includes(owner));
-	return call.ending === "throw" || isCancelled || isRejected ? before : all;
-}
-
-type Profiles = ReadonlyArray<Profile<Data>>;
+/** The data with the fields that listeners derive. */
+type Derived = Data & { worth?: number; rank?: number; bonus?: number };
 type Drafts = ReadonlyMap<number, Data>;
 
-function transfer({ from, to, coins, method, creditsFirst }: Transfer, profiles: Profiles, drafts: Drafts): void {
+interface Stage {
+	readonly profiles: ReadonlyArray<Profile<Data>>;
+	readonly strict: boolean;
+	readonly commit: (owners: ReadonlyArray<number>, change: (...drafts: Array<Data>) => boolean) => unknown;
+	/** Counts reads of `profile.data` that differ from the draft. A throw would pass for the call's own failure. */
+	staleReads: number;
+}
+
+function transfer({ from, to, coins, method, creditsFirst }: Transfer, stage: Stage, drafts: Drafts): void {
+	const { profiles, strict } = stage;
 	const current = (owner: number) => drafts.get(owner) ?? (profiles[owner].data as Data);
-	const pet = current(from).pets[0] as Data["pets"][0] | undefined;
+	const first = current(from).pets[0] as Data["pets"][0] | undefined;
+	const pet = to === DROP_IN || from === DROP_IN ? (deepClone(first) as typeof first) : first;
 	for (const owner of creditsFirst ? [to, from] : [from, to]) {
 		const profile = profiles[owner];
 		const change = (data: Data): Data => {
@@ -71,71 +33,113 @@ function transfer({ from, to, coins, method, creditsFirst }: Transfer, profiles:
 			return data;
 		};
 		const changed = (data: Data): Data => change({ ...data, pets: [...data.pets] });
-		if (method === "field") {
-			assert(profile.set("pets", changed(current(owner)).pets).success);
+		const read = (draft: Data): unknown => sameData(profile.data, draft) || stage.staleReads++;
+		const isDirect = drafts.has(owner) && (method === "direct" || owner >= GUILD);
+		if (isDirect) change(drafts.get(owner)!);
+		else if (method === "field") {
+			assert(profile.set("pets", changed(strict ? (profile.data as Data) : current(owner)).pets).success);
 			assert(profile.increment("coins", owner === to ? coins : -coins).success);
 		} else if (method === "update") assert(profile.update((data) => changed(data as Data)).success);
-		else if (method === "direct" && drafts.has(owner)) change(drafts.get(owner)!);
-		else assert(profile.edit(change).success);
+		else assert(profile.edit((data) => [change(data), strict && read(data)]).success);
+		if (owner !== DROP_IN && (strict || !isDirect)) read(current(owner));
 	}
 }
 
-function perform(call: Call, profiles: Profiles, outer: Drafts, strict: boolean): void {
-	const [first, second] = call.owners.map((owner) => profiles[owner]);
+function perform(call: Call, stage: Stage, outer: Drafts): void {
+	const first = stage.profiles[call.owners[0]];
 	const change = (...own: Array<Data>): boolean => {
 		const drafts = new Map([...outer, ...call.owners.map((owner, index) => [owner, own[index]] as const)]);
-		// Without `strict`, only a draft that took a nested call is undone.
-		if (!strict) first.increment("coins", 0);
+		// Without `strict`, an edit is undone only if its draft took a nested call.
+		if (!stage.strict && !call.isCommit) first.increment("coins", 0);
 		for (const step of call.steps) {
-			if ("steps" in step) perform(step, profiles, drafts, strict);
-			else transfer(step, profiles, drafts);
+			if ("steps" in step) perform(step, stage, drafts);
+			else transfer(step, stage, drafts);
 		}
 		return call.ending === "throw" ? error("no luck") : call.ending === "return";
 	};
-	pcall(() => (second === undefined ? first.edit(change) : trade<Data>(first, second, editing(change))));
+	pcall(() => (call.isCommit ? stage.commit(call.owners, change) : first.edit(change)));
+}
+
+const worthOf = ({ coins, xp, bonus = 0 }: Derived): number => coins + xp + bonus;
+
+/** Makes `neighbor`'s xp follow the profile's coins, and derives three fields in listeners with re-entrancy flags. */
+function addListeners(profile: Profile<Data>, neighbor: Profile<Data>): void {
+	const derive = (change: (data: Derived) => unknown) => profile.edit(change);
+	profile.onChanged.connect(
+		flagged(() => {
+			const worth = worthOf(profile.data as Derived);
+			derive((data) => (data.worth = worth));
+			derive((data) => (data.rank = worth % 7));
+		}),
+	);
+	profile.onChanged.connect(flagged(() => neighbor.edit(() => derive((data) => (data.bonus = 2 * data.coins)))));
+	profile.onChanged.connect(({ coins }) => neighbor.set("xp", coins));
 }
 
 const summary = (all: ReadonlyArray<Data>): string =>
 	all.map(({ coins, pets }) => `${coins} [${pets.map(({ name }) => name).join()}]`).join();
 
-function playCalls({ ann, bob, cat, lobby }: Scene, seed: number, strict: boolean): void {
+function playCalls(scene: Scene, seed: number, strict: boolean): void {
+	const { lobby } = scene;
 	const random = new SeededRandom(seed);
-	const profiles = [ann, bob, cat];
-	const heard = new Map<number, object>();
-	profiles.forEach((profile, index) => {
-		// Each player's xp follows the previous player's coins.
-		profile.onChanged.connect(({ coins }) => profiles[(index + 1) % 3].set("xp", coins));
-		profile.onChanged.connect((data) => heard.set(index, data));
-		profile.set("pets", [{ name: `cat ${index}` }, { name: `dog ${index}` }]).unwrap();
-	});
-	let model = profiles.map(({ data }) => data as Data);
+	const players = [scene.ann, scene.bob, scene.cat];
+	const profiles = [...players, scene.guild() as unknown as Profile<Data>];
+	const store = create(lobby.server.platform).New("Tables", defaults);
+	const dropIn = store.StartSessionAsync("a");
+	const commit: Stage["commit"] = (owners, change) => {
+		if (owners.includes(DROP_IN)) return store.TradeAsync([dropIn], () => change(dropIn.Data));
+		const [a, b] = owners.map((owner) => profiles[owner]);
+		if (!owners.includes(GUILD)) return trade<Data>(a, b, editing(change));
+		return lobby.driver.transaction(
+			[a, b],
+			editing((drafts) => change(...drafts)),
+		);
+	};
+	const stage: Stage = { profiles, strict, commit, staleReads: 0 };
+	const heard = profiles.map(({ data }) => data);
+	players.forEach((profile, index) => addListeners(profile, players[(index + 1) % 3]));
+	profiles.forEach((profile, index) =>
+		profile.onChanged.connect((data, previous) => {
+			must(sameData(previous, heard[index]), `seed ${seed} has skipped an event of ${profile.key}`);
+			heard[index] = data;
+		}),
+	);
+	profiles.forEach((profile, index) => profile.set("pets", [{ name: `cat ${index}` }, { name: `dog ${index}` }]));
+	const allData = (): Array<Derived> => [...profiles.map(({ data }) => data as Data), dropIn.Data];
+	let model = deepClone(allData()) as Array<Data>;
 	let changes = 0;
 	for (const nth of $range(1, 40)) {
 		const where = `at call ${nth} of seed ${seed}`;
 		const [call, before] = [randomCall(random, 0), model];
-		model = expected(call, before, [], strict);
+		model = expected(call, before, [DROP_IN], strict);
 		if (model !== before) changes += 1;
-		perform(call, profiles, new Map(), strict);
-		const all = profiles.map(({ data }) => data as Data);
+		perform(call, stage, new Map([[DROP_IN, dropIn.Data]]));
+		const all = allData();
 		same(summary(all), summary(model), `the data ${where}`);
 		same(
 			all.reduce((sum, { coins }) => sum + coins, 0),
-			150,
+			250,
 			`the total of coins ${where}`,
 		);
 		same(
 			all.reduce((sum, { pets }) => sum + pets.size(), 0),
-			6,
+			8,
 			`the total of pets ${where}`,
 		);
-		all.forEach((data, index) => {
-			same(heard.get(index), data, `the last event ${where}`);
+		same(stage.staleReads, 0, `the stale reads ${where}`);
+		must(sameData(heard[GUILD], all[GUILD]), `the key's last event is outdated ${where}`);
+		for (const index of $range(0, 2)) {
+			const data = all[index];
+			same(heard[index], data, `the last event ${where}`);
 			same(all[(index + 1) % 3].xp, data.coins, `a listener's edit ${where}`);
-		});
+			same(`${data.bonus} ${data.worth}`, `${2 * data.coins} ${worthOf(data)}`, `the derived fields ${where}`);
+		}
 	}
 	must(changes > 0 && changes < 40, `seed ${seed} needs calls that succeed and calls that fail`);
+	if (strict) same(lobby.warned("[stale_read]"), 0, "the warnings");
 	for (const profile of profiles) profile.save().unwrap();
-	same(summary(profiles.map(({ key }) => lobby.record(key)!.Data as Data)), summary(model), "the records");
+	const records = [...profiles.map(({ key }) => lobby.record(key)!.Data as Data), store.GetAsync("a")!.Data];
+	same(summary(records), summary(model), "the records");
 }
 
 function playSeeds(first: number, last: number): void {

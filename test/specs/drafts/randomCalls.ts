@@ -1,0 +1,64 @@
+import { SeededRandom } from "../../../kit/cloud/random";
+import { deepClone } from "../../../src/util/deepClone";
+import { Data } from "./scene";
+
+/** Owners 0 to 2 are session-locked profiles. These are a lockless key and a drop-in profile. */
+export const [GUILD, DROP_IN] = [3, 4];
+
+const METHODS = ["direct", "field", "edit", "update"] as const;
+const ENDINGS = ["return", "return", "return", "throw", "cancel"] as const;
+
+/** Moves coins, and a pet if there is one. It throws if one half is rejected. */
+export interface Transfer {
+	readonly from: number;
+	readonly to: number;
+	readonly coins: number;
+	readonly method: (typeof METHODS)[number];
+	readonly creditsFirst: boolean;
+}
+
+/** An edit of one profile or a commit, whose failure the caller ignores. */
+export interface Call {
+	readonly isCommit: boolean;
+	readonly owners: ReadonlyArray<number>;
+	readonly steps: ReadonlyArray<Transfer | Call>;
+	readonly ending: (typeof ENDINGS)[number];
+}
+
+export function randomCall(random: SeededRandom, depth: number): Call {
+	const pair = (last: number, from = random.integer(0, last)) => [
+		from,
+		(from + random.integer(1, last)) % (last + 1),
+	];
+	const isCommit = depth === 0 && random.chance(0.35);
+	const steps = new Array<Transfer | Call>();
+	for (const _ of $range(1, random.integer(1, 3))) {
+		// Only a commit can undo a change of a drop-in's data.
+		const [from, to] = pair(isCommit ? DROP_IN : GUILD);
+		const method = METHODS[random.integer(0, 3)];
+		const transfer = { from, to, method, coins: random.integer(1, 45), creditsFirst: random.chance(0.5) };
+		steps.push(depth < 3 && random.chance(0.45) ? randomCall(random, depth + 1) : transfer);
+	}
+	const owners = !isCommit ? [random.integer(0, 2)] : random.chance(0.25) ? [DROP_IN] : pair(GUILD);
+	return { isCommit, owners, steps, ending: ENDINGS[random.integer(0, 4)] };
+}
+
+/** Returns what `call` makes of plain tables. `open` lists the profiles that are not checked at this depth. */
+export function expected(call: Call, before: Array<Data>, open: ReadonlyArray<number>, strict: boolean): Array<Data> {
+	const inside = [...open, ...call.owners];
+	let all = deepClone(before) as Array<Data>;
+	for (const step of call.steps) {
+		if ("steps" in step) {
+			all = expected(step, all, inside, strict);
+			continue;
+		}
+		const [from, to] = [all[step.from], all[step.to]];
+		from.coins -= step.coins;
+		to.coins += step.coins;
+		if (!from.pets.isEmpty()) to.pets.push(from.pets.shift()!);
+		if (from.coins < 0 && !inside.includes(step.from)) return before;
+	}
+	const isCancelled = call.ending === "cancel" && (strict || call.isCommit);
+	const isRejected = call.owners.some((owner) => all[owner].coins < 0 && !open.includes(owner));
+	return call.ending === "throw" || isCancelled || isRejected ? before : all;
+}
