@@ -39,7 +39,8 @@ export interface DriverOptions<T extends object> {
 	readonly starter?: Starter<NoInfer<T>>;
 	/**
 	 * Whether a function that makes a provable mistake changes nothing, instead of causing a warning. An edit, trade or
-	 * transaction then throws, and a product is declined. Recommended for new games. Default: false.
+	 * transaction then throws, and a product is declined. It also makes `profile.data` show an open draft.
+	 * Recommended for new games. Default: false.
 	 */
 	readonly strict?: boolean;
 	/** The scope of the DataStore, 1 to 50 bytes. Default: Roblox's `global`. */

@@ -473,7 +473,7 @@ const ESCROWS = {
 	escrow_without_give: "warning",
 	/**
 	 * `give` or `refund` seems to decline, [which it cannot](drafts.md#how-to-cancel). Or `take` or `decide` changed
-	 * its data but returned nothing, which declines.
+	 * its data but returned nothing, which declines. Or `take` returned `{ success = false }`, which does not.
 	 * @fix Check in `take`, and return the order or the answer.
 	 */
 	escrow_step_return: "warning",

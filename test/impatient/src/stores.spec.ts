@@ -10,10 +10,12 @@ interface Data {
 
 type Saves = Record<string, Data | undefined>;
 
-/** The Reflex sample exports `store`, and the Charm sample `saves`. */
+/** The Reflex sample exports `store` and `original`, and the Charm sample `saves` and `shown`. */
 interface Sample {
 	readonly playerData: DataDriver<Data>;
 	readonly saves: () => Saves;
+	readonly shown: () => Saves;
+	readonly original: Sample["store"];
 	readonly store: {
 		readonly addCoins: (id: string, amount: number) => unknown;
 		getState(): { saves: Saves };
@@ -34,9 +36,10 @@ function startServer(cloud: Cloud, kind: Kind) {
 	// Charm's checks in Studio.
 	flags.strict = flags.frozen = true;
 	const { editing, receipts, trade } = server.require<Library>(`${GAME}/library`);
-	const { playerData, saves, store } = server.require<Sample>(`${GAME}/whole/ts/${kind}`);
+	const { playerData, saves, store, original, shown: atom } = server.require<Sample>(`${GAME}/whole/ts/${kind}`);
 
 	const shown = (user: number) => (kind === "reflex" ? store.getState().saves : saves())[tostring(user)];
+	const stored = () => (kind === "reflex" ? original.getState().saves : atom());
 	const subscribe = (listener: () => void) => (kind === "reflex" ? store.subscribe(listener) : effect(listener));
 	const earn = (user: number, coins: number): void => {
 		if (kind === "reflex") store.addCoins(tostring(user), coins);
@@ -52,7 +55,10 @@ function startServer(cloud: Cloud, kind: Kind) {
 		});
 	/** Returns both players' coins. Throws if the store differs from a profile. */
 	const coins = (): string => {
-		for (const user of [ANN, BOB]) assert(shown(user) === playerData.get(user)!.data, "the store is outdated");
+		for (const user of [ANN, BOB]) {
+			const { data } = playerData.get(user)!;
+			assert(shown(user) === data && stored()[tostring(user)] === data, "the store is outdated");
+		}
 		return `${shown(ANN)!.coins} ${shown(BOB)!.coins}`;
 	};
 
@@ -146,6 +152,27 @@ export = () => {
 				}
 			});
 
+			it("a trade that checks through selectors cannot spend the same coins twice", () => {
+				const { cloud, server, shown, subscribe, earn, swap, coins } = start(kind);
+				const seen = new Set<number>();
+				server.run(() => subscribe(() => void seen.add(shown(BOB)!.coins)));
+				const offer = (amounts: Array<number>, isDirect: boolean) =>
+					swap((ann) =>
+						amounts.every((amount) => {
+							if (shown(ANN)!.coins < amount) return false;
+							if (isDirect) ann.coins -= amount;
+							else earn(ANN, -amount);
+							earn(BOB, amount);
+							return true;
+						}),
+					);
+				for (const isDirect of [false, true])
+					expect(server.run(() => `${offer([100, 100], isDirect)} ${coins()}`)).to.equal("cancelled 100 100");
+				cloud.wait(1);
+				expect(server.run(() => `${offer([30, 30], false)} ${coins()}`)).to.equal("committed 40 160");
+				expect(`${seen.has(200)} ${seen.has(160)}`).to.equal("false true");
+			});
+
 			it("the next coin keeps a message from another server", () => {
 				const { cloud, server, earn, coins } = start(kind);
 				const other = startServer(cloud, kind);
@@ -188,6 +215,12 @@ export = () => {
 			});
 		});
 	}
+
+	it("a Reflex action for an absent player does nothing", () => {
+		const { server, shown, earn, coins } = start("reflex");
+		server.run(() => [ANN, 99, BOB].forEach((user) => earn(user, 1)));
+		expect(`${coins()} ${shown(99)}`).to.equal("101 101 nil");
+	});
 
 	describe("Promises", () => {
 		it("a strict edit is kept only if its Promise is resolved", () => {

@@ -107,8 +107,20 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	ownMigrations: { page: "docs/moving-over.md", has: /shareWith[^]*fill/, exports: ["playerData"], hasNoScene: true },
 	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
 	lyra: { page: IMPORTING, has: /txPatch/, exports: ["playerData", "steps"], hasNoScene: true, only: "luau" },
-	reflex: { page: STORES, has: /rbxts\/reflex/, exports: ["playerData", "store"], hasNoScene: true, only: "ts" },
-	charm: { page: STORES, has: /rbxts\/charm/, exports: ["playerData", "saves"], hasNoScene: true, only: "ts" },
+	reflex: {
+		page: STORES,
+		has: /rbxts\/reflex/,
+		exports: ["playerData", "store", "original"],
+		hasNoScene: true,
+		only: "ts",
+	},
+	charm: {
+		page: STORES,
+		has: /rbxts\/charm/,
+		exports: ["playerData", "saves", "shown"],
+		hasNoScene: true,
+		only: "ts",
+	},
 };
 
 const NOT_PLAYED: ReadonlyArray<Place> = [
@@ -127,7 +139,7 @@ const CHANGES_DATA =
 	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|account.set\(|\.Data\.\w+ [-+]?= /;
 
 /** Imports and state stores can lose data without any such call. */
-const COPIES_DATA = /fromLapis\(|shareWith|txPatch|saves = atom/;
+const COPIES_DATA = /fromLapis\(|shareWith|txPatch|shown = atom/;
 
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
