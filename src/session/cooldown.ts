@@ -4,20 +4,29 @@ import { Platform } from "../platform/platform";
 const TIME_SHARE = 0.1;
 /** A profile's trades wait only once it has this many charges, and needs more than these seconds to pay them off. */
 const ALLOWANCE = { charges: 3, seconds: 1 };
+/** Seconds without a rollback after which a profile forgets with whom it had them. */
+const FORGET_SECONDS = 60;
 
 /** One rolled-back trade. A profile pays off its charges one after another, as time passes. */
 interface Charge {
 	readonly paidAt: number;
-	readonly listed: ReadonlyArray<Cooldown>;
+	/** How many rollbacks the profile already had with the same partners. */
+	readonly repeats: number;
 }
 
 /**
  * Slows down the trades and transactions of a profile if they keep being rolled back. Each scans all drop-in profiles
  * and returns without yielding, so one player could otherwise stall the server. `listed` are the cooldowns of one
  * trade's profiles.
+ *
+ * Baton cannot tell who asked for a trade, so it charges all profiles, and gives priority to partners with few
+ * rollbacks. Spammers then delay only each other, and a player who keeps changing partners is still limited.
  */
 export class Cooldown {
 	private readonly charges = new Array<Charge>();
+	/** The number of rollbacks with each partner. */
+	private readonly rollbacks = new WeakMap<Cooldown, number>();
+	private forgetAt = math.huge;
 	private waiter?: thread;
 
 	public constructor(private readonly platform: Pick<Platform, "clock" | "task">) {}
@@ -40,7 +49,11 @@ export class Cooldown {
 	/** Records a rolled-back trade that began at `beganAt` and has not yielded since. */
 	public charge(listed: ReadonlyArray<Cooldown>, beganAt: number): void {
 		const now = this.platform.clock();
-		this.charges.push({ listed, paidAt: math.max(now, this.paidAt()) + (now - beganAt) / TIME_SHARE });
+		const paidAt = math.max(now, this.paidAt()) + (now - beganAt) / TIME_SHARE;
+		if (now >= this.forgetAt) this.rollbacks.clear();
+		this.forgetAt = paidAt + FORGET_SECONDS;
+		this.charges.push({ paidAt, repeats: this.repeatsOf(listed) });
+		for (const each of listed) if (each !== this) this.rollbacks.set(each, (this.rollbacks.get(each) ?? 0) + 1);
 	}
 
 	/** Returns true if the trade must wait for this profile. Does not yield. */
@@ -48,24 +61,19 @@ export class Cooldown {
 		const { charges } = this;
 		const now = this.platform.clock();
 		while (!charges.isEmpty() && charges[0].paidAt <= now) charges.shift();
-		return this.paidAt() > now + ALLOWANCE.seconds && charges.size() - this.excused(listed) >= ALLOWANCE.charges;
+		if (this.paidAt() <= now + ALLOWANCE.seconds) return false;
+		// Each level of priority has its own allowance. The factor keeps the levels few, and so a spammer's bursts short.
+		const limit = 2 * this.repeatsOf(listed);
+		return charges.filter(({ repeats }) => repeats <= limit).size() >= ALLOWANCE.charges;
 	}
 
 	private paidAt(): number {
 		return this.charges[this.charges.size() - 1]?.paidAt ?? -math.huge;
 	}
 
-	/**
-	 * Returns the most charges that this profile shares with one partner outside `listed`. Baton cannot tell who asked
-	 * for a trade, so that partner may have caused them all. Excusing only one still limits a player who changes partners.
-	 */
-	private excused(listed: ReadonlyArray<Cooldown>): number {
-		const counts = new Map<Cooldown, number>();
-		for (const charge of this.charges) {
-			for (const partner of charge.listed) counts.set(partner, (counts.get(partner) ?? 0) + 1);
-		}
-		let most = 0;
-		for (const [partner, count] of counts) if (!listed.includes(partner)) most = math.max(most, count);
-		return most;
+	/** Returns the fewest rollbacks with any partner in `listed`, since a game may list one profile in all its trades. */
+	private repeatsOf(listed: ReadonlyArray<Cooldown>): number {
+		const counts = listed.filter((each) => each !== this).map((each) => this.rollbacks.get(each) ?? 0);
+		return counts.isEmpty() ? 0 : math.min(...counts);
 	}
 }

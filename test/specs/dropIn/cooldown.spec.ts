@@ -79,6 +79,38 @@ export = () => {
 			same(trade([1, 3], true), "stored at once", "the third");
 		}));
 
+	for (const spammers of [2, 4]) {
+		it(`does not delay the trades of a player to whom ${spammers} others keep sending cancelled gifts`, () =>
+			play(0.05, (trades, trade, world) => {
+				const { server, store, profiles } = trades;
+				const began = world.now();
+				for (const seat of $range(2, spammers + 1)) {
+					server.spawn(() => {
+						for (;;) {
+							server.task.spawn(() => store.TradeAsync([profiles[seat], profiles[0]], () => false));
+							server.task.wait(0.1);
+						}
+					});
+				}
+				// Until their first charges are paid, many spammers look like one who changes partners.
+				world.wait(spammers === 2 ? 0.5 : 2);
+				for (const call of $range(1, 10)) {
+					if (call === 9) same(trade([0, 1]), "cancelled at once", "the player's own cancel");
+					same(trade([0, 1], true), "stored at once", `trade ${call}`);
+					world.wait(1);
+				}
+				isLimited(trades.spentSeconds / (world.now() - began));
+			}));
+	}
+
+	it("forgets a partner's cancels after a minute", () =>
+		play(0.1, (trades, trade, world) => {
+			for (const _ of $range(1, 10)) trade([1, 2]);
+			world.wait(65);
+			trades.spam(2, 1);
+			same(trade([1, 2], true), "stored at once", "the trade");
+		}));
+
 	for (const [calls, tradeSeconds] of [
 		[300, 0],
 		[50, 0.001],
