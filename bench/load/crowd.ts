@@ -28,7 +28,7 @@ interface Place {
 }
 
 /** Joins the users from 1 to `count`, and yields until their profiles are loaded. */
-function fill({ server, store }: Place, count: number): ReadonlyArray<Player> {
+export function fill({ server, store }: Place, count: number): ReadonlyArray<Player> {
 	const players = new Array<number>(count, 0).map((_, index) => server.join(index + 1));
 	const loads = players.map((player) => () => assert(store.load(player), `${player.Name} was kicked`));
 	server.run(() => runAll(server.platform, loads));

@@ -27,11 +27,13 @@ export interface MarketStore {
 	readonly bankCoins: () => number;
 }
 
+type StorePlan = Pick<CrowdCase, "crowd" | "logStore" | "tradeSeconds">;
+
 const STORE = "Wallets";
 const PRODUCT = 1;
 const defaults = (): Wallet => ({ playedAt: 0, gems: 0, coins: 0, purchases: 0 });
 
-function onDriver({ platform }: Server, { logStore }: CrowdCase): MarketStore {
+function onDriver({ platform }: Server, { logStore }: StorePlan): MarketStore {
 	const driver = new DataDriver({ name: STORE, defaults: defaults(), logStore, platform });
 	const payment = driver.message(
 		"payment",
@@ -66,7 +68,7 @@ function onDriver({ platform }: Server, { logStore }: CrowdCase): MarketStore {
 }
 
 /** The drop-in has no lockless keys, so it pays the partner instead of the bank. */
-function onDropIn(server: Server, { logStore, tradeSeconds = 0 }: CrowdCase): MarketStore {
+function onDropIn(server: Server, { logStore, tradeSeconds = 0 }: StorePlan): MarketStore {
 	const { platform, clock } = withScanCost(server.platform);
 	afterTradeScans(platform, () => clock.charge(tradeSeconds));
 	const library = create(platform);
@@ -108,6 +110,6 @@ function onDropIn(server: Server, { logStore, tradeSeconds = 0 }: CrowdCase): Ma
 }
 
 /** Opens the storage of a crowd's game on `server`. */
-export function openMarket(server: Server, plan: CrowdCase): MarketStore {
+export function openMarket(server: Server, plan: StorePlan): MarketStore {
 	return server.run(() => (plan.crowd === "drop-in market" ? onDropIn : onDriver)(server, plan));
 }

@@ -44,6 +44,21 @@ export interface CrowdResult {
 	readonly splitsCommit: boolean;
 }
 
+/** One run of a server whose players trade at a given mean rate, with healthy services. */
+export interface WaitCase {
+	readonly players: number;
+	readonly callsPerMinute: number;
+	/** The share of calls that pay by `ctx.send`. */
+	readonly messageShare: number;
+	readonly seconds: number;
+}
+
+export interface WaitResult extends Pick<CrowdResult, "failedCalls" | "slowWarnings"> {
+	readonly calls: number;
+	/** The calls that yielded before their function ran. */
+	readonly waited: number;
+}
+
 /** One run of the pet game in a partial outage. */
 export interface BrownoutCase {
 	/** Slow calls take 10 to 60 s. */
@@ -92,7 +107,7 @@ export interface QuotaResult {
 	readonly memoryShare: number;
 }
 
-export type LoadCase = CrowdCase | BrownoutCase | QuotaCase;
+export type LoadCase = CrowdCase | WaitCase | BrownoutCase | QuotaCase;
 
 /** One run of `npm run bench -- --load`. */
 export interface LoadJob {

@@ -65,6 +65,7 @@ export const instant: Suite<Switch> = {
 		redone("again", { save: 1, limit: 1 }),
 		redone("before", { save: 1, limit: 1 }),
 		redone("sending", {}, { notices: ["plain"] }),
+		one("behind", "marker", { early: 1 }, { hasRedoRecords: true, notices: ["early"] }),
 		redone("sending", { limit: 1, late: 1 }),
 		redone("onward", { loss: 1, late: 1 }, { hasOldServers: true, notices: ["every"] }),
 		redone("buyers", { loss: 1, late: 1, cut: 1 }, { hasOldServers: true }),

@@ -96,14 +96,8 @@ function grantReserved<T extends object>(
 	// Store the id even if the data is unchanged, so that the purchase is never decided again.
 	const share = { participant, data: validated.value, isStamped: true };
 	// A marker needs a new key for each attempt, so it cannot use the purchase's id.
-	const coordinator = !extras.needsMarker()
-		? new Coordinator(platform, { id, retry }, [share], extras)
-		: new Coordinator(
-				platform,
-				{ id: platform.http.GenerateGUID(false), retry },
-				[{ ...share, names: [id] }],
-				extras,
-			);
+	const [txId, names] = extras.needsMarker() ? [platform.http.GenerateGUID(false), [id]] : [id, undefined];
+	const coordinator = new Coordinator(platform, { id: txId, retry }, [{ ...share, names }], extras, [], true);
 	// Recheck the write quota, now that the function has determined the keys and their sizes.
 	if (coordinator.sizeProblem() === undefined && coordinator.roomProblem() !== undefined) {
 		return ok(() => {

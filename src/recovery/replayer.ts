@@ -24,7 +24,7 @@ type Case = Takeover & { readonly redo: RedoRecord };
 const STEPS = quickFor(COMMIT.write);
 
 /**
- * Replays *redo records*. Once a commit has delayed a participant's later edits for 5 s, its server logs the
+ * Replays *redo records*. Once a commit is late (rule E7), its server logs the
  * participants' latest data as a redo record, if rule E15 allows one. After a crash, a *replay* writes that data to all
  * their records in one new transaction.
  *

@@ -1,4 +1,6 @@
 import { Backlog } from "../../src/session/backlog";
+import { Pace } from "../../src/session/pace";
+import { RedoTracker } from "../../src/session/redo/tracker";
 import { GenerationWriter } from "../../src/tails/generationWriter";
 import { OwnSpill } from "../../src/tails/spill";
 import { Tails } from "../../src/tails/tails";
@@ -7,6 +9,7 @@ import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
 const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
+const trackers = (load: Load) => classOf<RedoTracker>(load, "src/session/redo/tracker", "RedoTracker");
 const spills = (load: Load) => classOf<OwnSpill>(load, "src/tails/spill", "OwnSpill");
 const EXEMPT = "the search exempts a save ahead of a failing log";
 
@@ -21,6 +24,41 @@ export const underLoad: ReadonlyArray<RuleMutant> = [
 				"wait",
 				() => () => "immediate",
 			),
+	},
+	{
+		name: "calls wait behind any queued commit",
+		rules: ["E27"],
+		scriptedOnly: "it harms only a game that checks before its call",
+		breaks: (load) => replace(backlogs(load), "isFull", () => () => true),
+	},
+	{
+		name: "commits have no pace",
+		rules: ["E27"],
+		scriptedOnly: "the search has no goal for the write quota",
+		breaks: (load) => replace(classOf<Pace>(load, "src/session/pace", "Pace"), "isExceeded", () => () => false),
+	},
+	{
+		name: "calls wait only above the pace",
+		rules: ["E27"],
+		scriptedOnly: "it needs a long queue of messages below the pace",
+		breaks: (load) => replace(backlogs(load), "isFull", () => (backlog) => backlog["pace"].isExceeded()),
+	},
+	{
+		name: "calls wait for queued purchases",
+		rules: ["E27"],
+		scriptedOnly: "it needs players who buy without a pause",
+		breaks: (load) => replace(backlogs(load), "hasQueued", () => (backlog) => backlog["countRounds"]() > 0),
+	},
+	{
+		name: "no commit is skipped early",
+		rules: ["E7"],
+		scriptedOnly: "it needs a single message behind a long queue of trades",
+		breaks: (load) => replace(trackers(load), "couldRedo", () => () => false),
+	},
+	{
+		name: "a commit is skipped early without a redo record",
+		rules: ["E7"],
+		breaks: (load) => replace(trackers(load), "couldRedo", () => () => true),
 	},
 	{
 		name: "waiting calls start together although edits come between them",

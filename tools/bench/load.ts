@@ -1,7 +1,7 @@
 import type { LoadJob } from "../../bench/load/plan.js";
 import { note, print, step } from "../lib/report.ts";
 import { writeTableTo } from "./document.ts";
-import { BROWNOUTS, type Column, CROWDS, type LoadTable, QUOTAS } from "./loadTables.ts";
+import { BROWNOUTS, type Column, CROWDS, type LoadTable, QUOTAS, WAITS } from "./loadTables.ts";
 import { markdownTable } from "./show.ts";
 import type { TradesOptions } from "./trades.ts";
 import { playJobs } from "./workloads.ts";
@@ -47,9 +47,10 @@ export async function playTable<R>(
 	return { runs, isMet: misses.length === 0 };
 }
 
-/** Plays crowded servers, brownouts and both log stores. Returns whether Baton met every target. */
+/** Plays busy and crowded servers, brownouts and both log stores. Returns whether Baton met every target. */
 export async function benchLoad(place: string, options: TradesOptions): Promise<boolean> {
 	const tables = [
+		await playTable(place, WAITS, options),
 		await playTable(place, CROWDS, options),
 		await playTable(place, BROWNOUTS, options),
 		await playTable(place, QUOTAS, options),

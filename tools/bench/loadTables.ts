@@ -5,6 +5,7 @@ import type {
 	CrowdResult,
 	LoadJob,
 	QuotaResult,
+	WaitResult,
 } from "../../bench/load/plan.js";
 
 /** The runs behind one column of a table, and the targets of their figures. */
@@ -34,6 +35,41 @@ const worst =
 const libraryOf = (run: number): BrownoutCase["library"] => (run % 2 === 0 ? "DataDriver" : "Drop-in");
 const endedBy = <R extends LoadJob>(event: CrowdCase["event"], runs: ReadonlyArray<R>): Array<R> =>
 	runs.filter(({ load }) => "event" in load && load.event === event);
+
+const CALLS_PER_MINUTE = [10, 30, 60, 120];
+
+function waitingPercent(rate: number, all: ReadonlyArray<WaitResult & LoadJob>): number {
+	const runs = all.filter(({ load }) => "callsPerMinute" in load && load.callsPerMinute === rate);
+	return (100 * sum(runs.map((run) => run.waited))) / sum(runs.map((run) => run.calls));
+}
+
+function waitColumns(title: string, messageShare: number, atMost: Column["atMost"]): Array<Column> {
+	return [20, 50].map((players) => ({
+		title: `${players} players, ${title}`,
+		jobs: CALLS_PER_MINUTE.flatMap((callsPerMinute) =>
+			times(3, () => ({ speed: "live", load: { players, callsPerMinute, messageShare, seconds: 300 } })),
+		),
+		atMost: { slow: 0, failed: 0, ...atMost },
+	}));
+}
+
+export const WAITS: LoadTable<WaitResult> = {
+	name: "waiting calls",
+	figures: {
+		...Object.fromEntries(
+			CALLS_PER_MINUTE.map((rate): [string, LoadTable<WaitResult>["figures"][string]] => [
+				`at${rate}`,
+				[`Waiting at ${rate} calls a minute, %`, (runs) => waitingPercent(rate, runs)],
+			]),
+		),
+		slow: ["`commit_slow` warnings", (runs) => sum(runs.map((run) => run.slowWarnings))],
+		failed: ["Failed calls", (runs) => sum(runs.map((run) => run.failedCalls))],
+	},
+	columns: [
+		...waitColumns("trades", 0, { at10: 0, at30: 0, at60: 0 }),
+		...waitColumns("a third by message", 1 / 3, { at10: 2, at30: 2 }),
+	],
+};
 
 /** At each speed, two runs of three minutes that end in a shutdown, and `crashes` shorter ones. */
 function crowdJobs(

@@ -19,11 +19,11 @@ export type RedoState =
 	/** The session is in no commit, and no data that it logged for an earlier one can overwrite its next save. */
 	| { readonly kind: "idle" }
 	/**
-	 * The session is in a commit that has not delayed other changes for 5 s, or for which no redo record is possible.
+	 * The session is in a commit that is not late (rule E7), or for which no redo record is possible.
 	 */
 	| { readonly kind: "committing" }
 	/**
-	 * The commit has delayed other changes for 5 s, so the next write of the log will collect the session's latest
+	 * The commit is late (rule E7), so the next write of the log will collect the session's latest
 	 * data.
 	 */
 	| { readonly kind: "planned" }

@@ -1,8 +1,11 @@
 import { playCrowd } from "../../../bench/load/crowd";
+import { measureWaits } from "../../../bench/load/waits";
 import { withScanCost } from "../../../bench/scanClock";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Profile, receipts, Result, trade, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
+import { backlogOf } from "../../../src/session/backlog";
+import { paceOf } from "../../../src/session/pace";
 import { expectText, failureOf } from "../assertions";
 import { Coins, Game, playWith, Started } from "../game";
 
@@ -33,9 +36,33 @@ class Square {
 		return started;
 	}
 
-	/** Leaves pair 1's trade queued behind that of pair 0. */
+	/** Uses up the server's pace for the next 50 s, as a crowd would. */
+	public exceedPace(): void {
+		for (const _ of $range(1, 100)) paceOf(this.lobby.server.platform).count();
+	}
+
+	/** Leaves pair 1's trade queued behind that of pair 0, above the pace. */
 	public congest(): void {
+		this.exceedPace();
 		for (const pair of [0, 1]) this.start(pair);
+	}
+
+	/** Like {@link start}, but the pair's first player pays by message, which rules out a redo record. */
+	public startSend(pair: number): Started<Result<string>> {
+		const { lobby } = this;
+		const payer = this.profiles[2 * pair];
+		const { driver } = lobby.another(`Payees${pair}`);
+		const started = lobby.start(() => {
+			const payment = driver.message("payment", ({ coins }, sum: number) => ({ coins: coins + sum }));
+			return transaction([payer], (ctx) => {
+				this.ranAt.set(pair, lobby.world.now());
+				ctx.set(payer, { coins: ctx.get(payer).coins - 1 });
+				ctx.send(payment, 100, 1);
+			});
+		});
+		lobby.earn(payer, 10).unwrap();
+		lobby.world.wait(0.04);
+		return started;
 	}
 
 	/** Lets three players buy without a pause, each with an edit on top, so that some commit is always queued. */
@@ -80,7 +107,94 @@ export = () => {
 		});
 	});
 
-	it("rule E27: behind a queued commit, calls wait, and then run together on the latest data", () => {
+	it("rule E27: below the pace, a trade behind queued ones runs before a check of its caller is outdated", () => {
+		onSquare((square, lobby) => {
+			const [ann, bob] = [square.profiles[6], square.profiles[7]];
+			lobby.set(ann, 1).unwrap();
+			for (const pair of [0, 1, 2]) square.start(pair);
+			lobby.start(() => ann.data.coins === 1 && trade(ann, bob, () => [{ coins: 0 }, { coins: 1 }]));
+			lobby.world.wait(0.3);
+			const spent = ann.data.coins;
+			lobby.set(ann, 0).unwrap();
+			lobby.world.wait(10);
+			expect(`spent ${spent}, traded ${bob.data.coins}`).to.equal("spent 0, traded 1");
+		});
+	});
+
+	it("rule E27: no trade waits at 60 a minute [long]", () => {
+		simulate({ profile: "live" }, (world) => {
+			const result = measureWaits(world, { players: 20, callsPerMinute: 60, messageShare: 0, seconds: 60 });
+			expect(result.calls > 40).to.equal(true);
+			expect(result.waited + result.failedCalls + result.slowWarnings).to.equal(0);
+		});
+	});
+
+	it("rule E27: behind a commit without a redo record, only two commits queue, until it has ended", () => {
+		onSquare((square, lobby) => {
+			square.startSend(0);
+			for (const pair of [1, 2, 3]) square.start(pair);
+			expect(square.ranAt.size()).to.equal(3);
+			lobby.world.wait(10);
+			for (const pair of $range(4, 9)) square.start(pair);
+			expect(square.ranAt.size()).to.equal(10);
+			expect(lobby.warned("commit_slow")).to.equal(0);
+		});
+	});
+
+	it("rule E7: a commit without a redo record neither waits nor becomes late behind a long queue", () => {
+		onSquare((square, lobby) => {
+			for (const pair of $range(0, 9)) square.start(pair);
+			const call = square.startSend(10);
+			lobby.world.wait(10);
+			expect(square.ranAt.get(10)).to.equal(call.begunAt);
+			expect(call.answer!.unwrap()).to.equal("committed");
+			expect(lobby.warned("commit_slow")).to.equal(0);
+		});
+	});
+
+	it("rule E7: a commit without a redo record is not skipped early", () => {
+		onSquare((square, lobby) => {
+			for (const pair of [0, 1, 2]) square.startSend(pair);
+			lobby.world.wait(10);
+			expect(lobby.warned("commit_slow")).to.equal(0);
+		});
+	});
+
+	it("rule E7: a crash splits no transfer between commits that were skipped early [long]", () => {
+		for (const seconds of $range(0, 3, 0.25)) {
+			onSquare((square, lobby) => {
+				const { profiles } = square;
+				for (const pair of [0, 1, 2, 3]) {
+					if (pair < 3) square.start(pair);
+					else square.startSend(pair);
+					lobby.run(() => {
+						profiles[2 * pair].increment("coins", -1000 * 2 ** pair);
+						profiles[2 * pair + 2].increment("coins", 1000 * 2 ** pair);
+					});
+				}
+				lobby.world.wait(seconds);
+				lobby.server.crash();
+				const other = new Game(lobby.world).attach();
+				let coins = 0;
+				for (const user of $range(1, 9)) coins += other.joinUntilIn(user).profile.data.coins;
+				// Each player's earnings of 10 may be lost.
+				expect(coins).to.be.near(20, 21);
+				expect(lobby.warned("commit_slow")).to.equal(0);
+			});
+		}
+	});
+
+	it("rule E7: above the pace, the queue from before is shortened", () => {
+		onSquare((square, lobby) => {
+			for (const pair of $range(0, 9)) square.start(pair);
+			const call = lobby.start(() => square.trade(10));
+			square.exceedPace();
+			lobby.world.waitUntil(() => call.answer !== undefined);
+			expect(call.answeredAt! - call.begunAt < 5).to.equal(true);
+		});
+	});
+
+	it("rule E27: above the pace and behind a queued commit, calls wait, and then run together on the latest data", () => {
 		onSquare((square, lobby) => {
 			square.congest();
 			const calls = [2, 3, 4, 5].map((pair) => square.start(pair));
@@ -135,8 +249,18 @@ export = () => {
 		});
 	});
 
+	it("above the pace, a trade beside another commit uses a marker, although it does not wait", () => {
+		onSquare((square, lobby) => {
+			square.exceedPace();
+			for (const pair of [0, 1]) lobby.start(() => square.trade(pair));
+			expect(square.ranAt.size()).to.equal(2);
+			lobby.world.waitUntil(() => lobby.record("Player_3")!.Pending !== undefined, 3);
+		});
+	});
+
 	it("a loop of calls in one frame is not split", () => {
 		onSquare((square, lobby) => {
+			square.exceedPace();
 			square.start(0);
 			lobby.run(() => {
 				for (const pair of $range(1, 8)) lobby.server.task.spawn(() => square.trade(pair));
@@ -147,6 +271,7 @@ export = () => {
 
 	it("waiting calls start together although listeners edit their own players", () => {
 		onSquare((square, lobby) => {
+			square.exceedPace();
 			for (const profile of square.profiles) profile.onChanged.once(() => profile.increment("coins", 10));
 			const calls = [0, 1, 2, 3, 4, 5, 6, 7].map((pair) => lobby.start(() => square.trade(pair)));
 			lobby.world.wait(7);
@@ -183,10 +308,12 @@ export = () => {
 	});
 
 	it("a call does not time out while the calls before it keep starting [long]", () => {
-		onSquare(({ profiles }, lobby) => {
+		onSquare((square, lobby) => {
+			const { profiles } = square;
 			const treasury = lobby.load("Treasury");
 			for (const user of $range(25, 48)) profiles.push(lobby.join(user).profile);
 			lobby.fault({ effect: "delay", seconds: 4 });
+			square.exceedPace();
 			const calls = profiles.map((profile) => {
 				payTaxOnce(profile, treasury);
 				return lobby.start(() => transaction([profile], (ctx) => ctx.set(profile, { coins: 20 })));
@@ -240,14 +367,47 @@ export = () => {
 		});
 	});
 
-	it("purchases never wait, and a trade that gets no turn in a minute returns busy", () => {
+	it("rule E27: purchases never wait, and make no trade wait", () => {
 		onSquare((square, lobby) => {
 			square.buyForever();
+			lobby.world.wait(40);
+			expect(square.profiles[23].data.coins > 40).to.equal(true);
+			for (const pair of [0, 1, 2]) expect(square.start(pair).begunAt).to.equal(square.ranAt.get(pair));
+		});
+	});
+
+	it("rule E27: purchases do not starve a waiting trade", () => {
+		onSquare((square, lobby) => {
+			square.buyForever();
+			square.congest();
+			const call = square.start(2);
+			expect(square.ranAt.has(2)).to.equal(false);
+			lobby.world.wait(10);
+			expect(call.answer!.unwrap()).to.equal("committed");
+		});
+	});
+
+	it("rule E7: purchases between commits without a redo record make none of them late", () => {
+		onSquare((square, lobby) => {
+			square.buyForever();
+			for (const pair of $range(0, 9)) {
+				square.startSend(pair);
+				lobby.world.wait(0.5);
+			}
+			lobby.world.wait(15);
+			expect(square.ranAt.size()).to.equal(10);
+			expect(lobby.warned("commit_slow")).to.equal(0);
+		});
+	});
+
+	it("a trade that gets no turn in a minute returns busy", () => {
+		onSquare((square, lobby) => {
+			square.exceedPace();
+			rawset(backlogOf(lobby.server.platform), "hasQueued", () => true);
 			const problem = failureOf(lobby.run(() => square.trade(0)));
 			expect(problem.type).to.equal("busy");
 			expectText(problem.message, '"Player_1"', "other commits", "Try again");
 			expect(square.ranAt.size()).to.equal(0);
-			expect(square.profiles[23].data.coins > 40).to.equal(true);
 		});
 	});
 
