@@ -58,6 +58,8 @@ export interface BootOptions {
 	readonly isExpected?: (text: string) => boolean;
 	/** Called for each remote event sent to a player. The result is stored as the event's `moment`. */
 	readonly stamp?: () => Moment;
+	/** Called with each module's result, before any script receives it. */
+	readonly onLoaded?: (module: ModuleScript, exports: unknown) => void;
 	/** Called with each line that the scripts print or warn. */
 	readonly print: (text: string) => void;
 }

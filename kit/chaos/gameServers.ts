@@ -3,10 +3,16 @@ import { Server } from "../cloud/server";
 import { World } from "../cloud/world";
 import { BootedGame, BootOptions, Travel } from "../api/host";
 import { Chaos } from "./chaos";
+import { Congestion } from "./congestion";
 import { Story } from "./story";
 
+interface ChaosBootOptions extends Pick<BootOptions, "travel" | "privateServerId" | "stamp"> {
+	/** Called before the function of each trade or transaction runs. See {@link Congestion.delay}. */
+	readonly delayCall: (isCancelled: () => boolean) => boolean;
+}
+
 /** Starts the game's scripts on a server. */
-export type Boot = (server: Server, options: Pick<BootOptions, "travel" | "privateServerId" | "stamp">) => BootedGame;
+export type Boot = (server: Server, options: ChaosBootOptions) => BootedGame;
 
 /** A slot for one open server at a time: a number, or the `PrivateServerId` of a reserved server. */
 export type Place = number | string;
@@ -23,6 +29,8 @@ export class GameServers {
 	public readonly all = new Array<GameServer>();
 	/** Carries out teleports, once there are players. */
 	public travel?: Omit<Travel, "isDown">;
+	/** Set while the players act. */
+	public congestion?: Congestion;
 	private readonly places = new Map<Place, GameServer>();
 
 	public constructor(
@@ -56,7 +64,12 @@ export class GameServers {
 			jobIdFor: (trip) => this.travel?.jobIdFor(trip),
 			send: (trip) => this.travel?.send(trip),
 		};
-		const booted = this.boot(server, { travel, privateServerId, stamp: () => this.story.stamp() });
+		const booted = this.boot(server, {
+			travel,
+			privateServerId,
+			stamp: () => this.story.stamp(),
+			delayCall: (isCancelled) => this.congestion?.delay(server, isCancelled) ?? false,
+		});
 		let chaos: Chaos | undefined;
 		const started = { server, booted, chaos: () => (chaos ??= booted.require("chaos") as Chaos) };
 		this.all.push(started);

@@ -3,6 +3,7 @@ import { SeededRandom } from "../cloud/random";
 import { World } from "../cloud/world";
 import { Blows } from "./blows";
 import { Chaos } from "./chaos";
+import { Congestion } from "./congestion";
 import { DataUse, dataUseOf } from "./dataUse";
 import { DataWatch } from "./dataWatch";
 import { Deeds } from "./deeds";
@@ -112,7 +113,9 @@ export function playChaos(seed: number, spared: ReadonlySet<string>, boot: Boot)
 		const [remotes, performed] = [new Set<string>(), new Map<string, number>()];
 		const scene: Scene = { world, chaos, servers, users, injections, story, blows, remotes, performed, watch };
 		played = scene;
+		servers.congestion = new Congestion(random.fork("congestion"), injections, story);
 		new Party(scene, random.fork("party"), size).play();
+		servers.congestion = undefined;
 		violations = [...scriptErrors(world, chaos, injections), ...healAndJudge(scene)];
 		dataUse = chaos.loadsPlayers === false ? "loads" : dataUseOf(world.trace, users.all);
 	});

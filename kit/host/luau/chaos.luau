@@ -1,6 +1,7 @@
 -- Plays a game's own actions through random faults: the scripts of place 2 on the cloud of place 1. The worker calls
 -- `runItem` for each seed. A game that breaks a rule is played again with less and less of what happened.
 
+local addCongestion = import("congestion")
 local api = import("api")
 local encode = import("json")
 local notices = import("notices")
@@ -36,6 +37,9 @@ local function bootUnstarted(server: any, options: any, say: (string) -> ()): an
 		travel = options.travel,
 		stamp = options.stamp,
 		privateServerId = options.privateServerId,
+		onLoaded = options.delayCall and function(module: any, exports: any)
+			addCongestion(module, exports, options.delayCall)
+		end,
 		print = say,
 		isExpected = isExpected,
 	})

@@ -162,6 +162,9 @@ return function(options: Options)
 		elseif results.n ~= 2 then
 			return { failure = `Module code did not return exactly one value: {module:GetFullName()}` }
 		end
+		if model.onLoaded then
+			model.onLoaded(module, results[2])
+		end
 		return { value = results[2] }
 	end
 

@@ -65,6 +65,7 @@ return function(scheduler, place: number?, onPrint: ((string) -> ())?)
 			end
 		end, options.globals, options.classes or {})
 		local game = model.game
+		model.onLoaded = options.onLoaded
 		model.world.travel, model.world.stamp = options.travel, options.stamp
 		model.world.root.members.PlaceId, model.world.root.members.PrivateServerId = options.placeId, options.privateServerId
 		notices.watch(model.world, server.warnings, traces, options.isExpected)

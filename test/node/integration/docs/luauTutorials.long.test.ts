@@ -78,6 +78,82 @@ test("the Luau game of docs/chaos.md breaks a rule, and keeps it after the page'
 	await expectKit(page, search, 0, "every rule was kept");
 });
 
+const ON_DRIVER = `${DATA.replace(/return playerData$/, "")}
+local function dataOf(player: Player): any
+	local profile = playerData:profileOf(player)
+	return profile and profile.data
+end
+local function edit(player: Player, change: any) playerData:profileOf(player):edit(change) end`;
+/** For each kind of call, Luau that loads the players and defines `dataOf`, `edit` and `commit`. */
+const COMMITS = {
+	trade: `${ON_DRIVER}
+	local function commit(a: Player, b: Player, change: any)
+		Baton.trade(playerData:profileOf(a), playerData:profileOf(b), Baton.editing(change))
+	end`,
+	transaction: `${ON_DRIVER}
+	local function commit(a: Player, b: Player, change: any)
+		local profiles = { playerData:profileOf(a), playerData:profileOf(b) }
+		playerData:transaction(profiles, Baton.editing(function(all: any): any return change(all[1], all[2]) end))
+	end`,
+	TradeAsync: `local store, profiles = Baton.ProfileStore.New("PlayerData", { coins = 100 }), {}
+	game.Players.PlayerAdded:Connect(function(player: Player)
+		profiles[player] = store:StartSessionAsync(tostring(player.UserId))
+		if profiles[player] and not player.Parent then profiles[player]:EndSession() end
+	end)
+	game.Players.PlayerRemoving:Connect(function(player: Player)
+		if profiles[player] then profiles[player]:EndSession() end
+	end)
+	local function dataOf(player: Player): any
+		return profiles[player] and profiles[player]:IsActive() and profiles[player].Data
+	end
+	local function edit(player: Player, change: any) change(dataOf(player)) end
+	local function commit(a: Player, b: Player, change: any)
+		store:TradeAsync({ profiles[a], profiles[b] }, function(): any return change(dataOf(a), dataOf(b)) end)
+	end`,
+};
+
+/** Players give and spend coins. `give` always checks before its call, and `check` runs inside its function. */
+const spendingGame = (library: string, check: string): string => `local Baton = require(script.Parent.Baton)
+${library}
+return {
+	actions = {
+		give = function(ann: any)
+			local bob = ann:partner()
+			if not (bob and dataOf(bob.player) and dataOf(ann.player)) or dataOf(ann.player).coins < 10 then return end
+			commit(ann.player, bob.player, function(from: any, to: any): boolean
+				${check}
+				from.coins -= 10
+				to.coins += 10
+				return true
+			end)
+		end,
+		spend = function(ann: any)
+			if dataOf(ann.player) then edit(ann.player, function(data: any) data.coins = math.min(data.coins, 0) end) end
+		end,
+	},
+	rules = { ["nobody is in debt"] = function(calm: any): boolean
+		for _, stored in calm:all("PlayerData") do
+			if stored.data.coins < 0 then return false end
+		end
+		return true
+	end },
+}`;
+
+for (const [call, library] of Object.entries(COMMITS)) {
+	test(`chaos finds a check that is made only before a ${call}, as docs/chaos.md says`, async () => {
+		const game = newGame();
+		const page = "docs/chaos.md";
+		const search = ["chaos", projectOf(game), "--games", "60", "--whole"];
+		writeGame(game, {
+			"src/main.server.luau": "require(script.Parent.chaos)",
+			"src/chaos.luau": spendingGame(library, ""),
+		});
+		await expectKit(page, search, 1, /Broken: nobody is in debt[^]*"give"[^]*is congested[^]*"spend"/);
+		writeGame(game, { "src/chaos.luau": spendingGame(library, "if from.coins < 10 then return false end") });
+		await expectKit(page, search, 0, "every rule was kept");
+	});
+}
+
 /** The page's action plays the window of `test/tutorials`, which copies each pet without this line. */
 const TAKES_PET = "table.remove(from.pets, index)";
 
