@@ -114,6 +114,6 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		const { gate } = this.shared.context;
 		const closed = this.closedError();
 		if (closed !== undefined) return err(gate.refusals.report(closed));
-		return change.refusal(gate, this.key, this.data ?? gate.forGame(gate.rules.defaults as object));
+		return change.refusal(gate, this.key, this.shown.data ?? gate.forGame(gate.rules.defaults as object));
 	}
 }

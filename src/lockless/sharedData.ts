@@ -55,7 +55,7 @@ export class SharedData<T extends object> implements CommitView {
 		public readonly key: string,
 	) {
 		this.writer = context.store.platform.http.GenerateGUID(false);
-		this.drafts = new LocklessDrafts(context.gate, key, this.handles);
+		this.drafts = new LocklessDrafts(context, key, this.handles);
 		this.updates = new UpdateQueue(this.writer);
 		this.changes = new Changes(context.store.platform);
 	}
@@ -80,7 +80,7 @@ export class SharedData<T extends object> implements CommitView {
 	public announce(isEarlier?: boolean): void {
 		const { data, told } = this;
 		this.told = data;
-		if (data === told || (events.isMuted && !isEarlier)) return;
+		if (data === told || (events.mode === "muted" && !isEarlier)) return;
 		const heard = this.handles.heard();
 		for (const handle of heard) handle.onChanged.enqueue(!isEarlier && running.run, [data!, told]);
 		// The handles share one queue, so this reaches the listeners of all.

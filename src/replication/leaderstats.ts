@@ -2,8 +2,10 @@ import { DataDriver } from "../driver/dataDriver";
 import { ShownStat, showStat } from "../platform/instances";
 import { DeepReadonly } from "../data/deepReadonly";
 import { checkDot } from "../util/callStyle";
+import { withoutEffect } from "../util/functionRun";
 import { noYield } from "../util/noYield";
 import { mustBe } from "../util/options";
+import { events } from "../util/pendingEvents";
 import { checkCall, followProfiles, warningOfFailures, warningOnce } from "./follow";
 
 /** The options of {@link leaderstats}. */
@@ -56,7 +58,9 @@ export function leaderstats<T extends object>(
 					`the ${stat.replaced} "${name}" cannot hold this stat. Make it a StringValue, or remove it`,
 				);
 		};
-		return () => names.forEach(show);
+		// With immediate signals, a stat's `Changed` handlers hear an undo like any listener (rule E26).
+		const showUndo = (name: string, index: number): void => withoutEffect(platform, () => show(name, index));
+		return () => names.forEach(events.mode === "paused" ? showUndo : show);
 	});
 }
 

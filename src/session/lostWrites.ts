@@ -72,14 +72,27 @@ export function reportLostWrites(run: DraftRun, drafts: object): void {
 
 type Fields = ReadonlyMap<defined, unknown>;
 
-/**
- * Reports if the nested update of `run`, which has no parameters, reverts other nested calls. Those have changed `old`
- * into `before`, and the update has returned `after`.
- */
-export function reportReverted(run: FunctionRun, name: ProfileName, old: object, before: object, after: object): void {
+/** A nested update without parameters. Other nested calls have changed `old` into `before`, and it returns `after`. */
+interface BlindUpdate {
+	readonly old: object;
+	readonly before: object;
+	readonly after: object;
+	/** True if the game has read `before` from `profile.data`. */
+	readonly hasRead?: boolean;
+}
+
+/** Reports if the update of `run` reverts other nested calls. */
+export function reportReverted(
+	run: FunctionRun,
+	name: ProfileName,
+	{ old, before, after, hasRead }: BlindUpdate,
+): void {
 	for (const [field] of [...(old as Fields), ...(before as Fields)]) {
 		const isAsOld = (data: object): boolean => sameData((data as Fields).get(field), (old as Fields).get(field));
 		if (isAsOld(before) || !isAsOld(after)) continue;
+		// An update that is built from a fresh read can arrive at the old value, but not at the old table itself.
+		const value = (after as Fields).get(field);
+		if (hasRead && !(typeIs(value, "table") && value === (old as Fields).get(field))) continue;
 		return reportMistake(run, {
 			code: "lost_write",
 			problem: `the update at ${gameLine(run.by)} takes no parameter, and restored the old data${stepTo(field)}`,

@@ -17,7 +17,7 @@ import {
 } from "../util/functionRun";
 import { gameLine, noteCallSite } from "../util/gameLine";
 import { reportMistake } from "../util/mistakes";
-import { Closable, noYield, opened, Savepoint, valueOf } from "../util/noYield";
+import { Closable, isUndoable, noYield, opened, Savepoint, valueOf } from "../util/noYield";
 import { deliverPending } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
@@ -73,8 +73,10 @@ export class OpenDraft implements Closable {
 	private readonly sources!: Sources;
 	/** A frozen copy of the draft, made after the last nested call. False before the first one. */
 	private snapshot!: object | false;
-	/** What `profile.data` last returned, if it was read since the last nested call. */
+	/** What a strict read of `profile.data` has returned since the last nested call, if anything. */
 	private lastRead?: object;
+	/** True if the function itself, not a listener, has read `profile.data` since the last nested call. */
+	private hasRead?: boolean;
 	/** Set by {@link linger}. */
 	private staged?: StagedData;
 	/**
@@ -133,12 +135,13 @@ export class OpenDraft implements Closable {
 	}
 
 	public savepoint(): Savepoint {
-		const { snapshot, lastRead, hasDirectWrites, blindResult, run } = this;
+		const { snapshot, lastRead, hasRead, hasDirectWrites, blindResult, run } = this;
 		const watched = run.replaced?.size() ?? 0;
 		const tables = new Checkpoint([this.tables], true);
 		const restore = (): void => {
 			tables.restore();
 			this.setSnapshot(snapshot, lastRead);
+			this.hasRead = hasRead;
 			this.blindResult = blindResult;
 			this.hasDirectWrites = hasDirectWrites;
 			unwatchReplaced(run, watched);
@@ -157,14 +160,15 @@ export class OpenDraft implements Closable {
 	 */
 	public read(): object {
 		const { host, staged } = this;
+		this.hasRead ||= isUndoable();
 		if (!host.gate.isStrict && !isInStrictCommit(this.run)) {
 			this.warnIfStale();
-			return (this.lastRead = this.shown());
+			return this.shown();
 		}
 		if (staged !== undefined) return staged() ?? host.shown.data;
 		this.lastRead ??= this.snapshot || host.shown.data;
-		if (!sameData(this.lastRead, this.tables)) {
-			const data = this.folded();
+		const data = this.folded();
+		if (!sameData(this.lastRead, data)) {
 			const previewed = this.preview(data);
 			this.setSnapshot(this.snapshot, previewed.success ? previewed.value : data);
 		}
@@ -275,8 +279,7 @@ export class OpenDraft implements Closable {
 	/** Reports what a nested `update` without parameters overwrites by replacing `before` with `after`. */
 	private checkBlindUpdate(run: FunctionRun, before: object, after: object): void {
 		const { name, shown, blindUpdates } = this.host;
-		// An update that was built from a fresh read may restore an old value on purpose.
-		if (this.lastRead === undefined) reportReverted(run, name, this.blindResult ?? shown.data, before, after);
+		reportReverted(run, name, { old: this.blindResult ?? shown.data, before, after, hasRead: this.hasRead });
 		this.blindResult = after;
 		// The earlier nested calls of a commit or message are a part of its change.
 		blindUpdates.isOutdated ||= findRun(run, ({ role }) => role !== "edit") !== undefined;
@@ -337,6 +340,7 @@ export class OpenDraft implements Closable {
 
 	private show(snapshot: object): Result<object> {
 		this.setSnapshot(snapshot);
+		this.hasRead = false;
 		this.onJoin?.();
 		return ok(snapshot);
 	}

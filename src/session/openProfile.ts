@@ -402,7 +402,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		this.told = data;
 		if (data === told) return;
 		const isHeard = this.onChanged.isHeard();
-		if ((!isHeard && this.watchers.isEmpty()) || (events.isMuted && !isEarlier)) return;
+		if ((!isHeard && this.watchers.isEmpty()) || (events.mode === "muted" && !isEarlier)) return;
 		if (isHeard) this.onChanged.enqueue(!isEarlier && running.run, [data, told]);
 		// Run the watchers first. They update leaderstats, which the game's handlers may read.
 		for (const watcher of this.watchers) watcher();

@@ -68,7 +68,7 @@ export interface Profile<T extends object> {
 	 *
 	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile open, nested calls of `edit`, `update`,
 	 * `increment` and `set` change that draft, and are saved or rolled back with it. `data` shows the draft as of the
-	 * last such call.
+	 * last such call, or with the driver option `strict`, as it is now.
 	 */
 	edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>>;
 

@@ -220,7 +220,7 @@ export class Staging implements TransactionContext {
 		}));
 	}
 
-	/** Makes `profile.data` show the staged data with `strict`, and otherwise warn if it differs from `data`. */
+	/** Makes reads of `profile.data` show the transaction's changes, or warn that they do not. */
 	private watchReads(participant: Participant, data: object): void {
 		draftOwnerOf(participant.handle).openDraft(data, data, new Map()).linger(this.stagedOf(participant));
 	}

@@ -140,7 +140,7 @@ function failRun(run: FunctionRun): void {
 /**
  * Calls `undo`, which restores profiles, and then fires their undo events. The listeners' reactions to the original
  * changes are undone too, so a reaction to the undo would have no counterpart, and could pay a reward for nothing.
- * The listeners therefore run in a run that always fails. Does not yield.
+ * Each listener therefore runs in {@link withoutEffect}. Does not yield.
  */
 export function rollBack(platform: Platform, undo: () => void): void {
 	const [outer, announcements] = [postponed, new Array<() => void>()];
@@ -148,16 +148,24 @@ export function rollBack(platform: Platform, undo: () => void): void {
 	undo();
 	postponed = outer;
 	const announceAll = (): void => announcements.forEach((announce) => announce());
-	if (events.isMuted || announcements.isEmpty()) return announceAll();
-	runFunction(platform, { role: "edit", by: undo, keeps: () => false }, () => {
-		currentRun().hasNestedCalls = true;
-		events.isPaused = true;
+	if (events.mode === "muted" || announcements.isEmpty()) return announceAll();
+	withoutEffect(platform, () => {
+		events.mode = "paused";
 		announceAll();
-		events.isPaused = false;
-		events.isMuted = true;
+		events.mode = "muted";
 		deliverPending();
 	});
-	events.isPaused = events.isMuted = false;
+}
+
+/** Calls `react` in a run that always fails. Its edits, and their undo, fire no events. Does not yield or throw. */
+export function withoutEffect(platform: Platform, react: () => void): void {
+	const { mode } = events;
+	events.mode = "muted";
+	runFunction(platform, { role: "edit", by: react, keeps: () => false }, () => {
+		currentRun().hasNestedCalls = true;
+		react();
+	});
+	events.mode = mode;
 }
 
 /** Warns that a failed run has edited other profiles or started a call, unless an enclosing run undoes that. */

@@ -1,5 +1,5 @@
 import { TaskLibrary } from "../platform/platform";
-import { findRun, FunctionRun, isUndone, running } from "./functionRun";
+import { findRun, FunctionRun, isUndone, running, withoutEffect } from "./functionRun";
 import { deliverLater, events } from "./pendingEvents";
 import { Listener, notify, Signal } from "./signal";
 
@@ -8,7 +8,8 @@ interface Call {
 	readonly listener: object;
 	/** The call whose edit has caused this event, if any. */
 	readonly cause: Call | undefined;
-	/** Set if the listener has heard another listener's edit during this call, which its flag may have ignored. */
+	hasCausedEvent?: boolean;
+	/** Another listener's edit that this one has heard during this call and not reacted to, perhaps due to its flag. */
 	missed?: Call;
 	/** The data of the last event that the listener has heard during this call. */
 	latest?: unknown;
@@ -44,7 +45,8 @@ function isOwn({ listener, cause }: Call): boolean {
  *
  * A listener may guard its edits with a re-entrancy flag, and ignore events meanwhile. So it hears its own edits at
  * once, or it would repeat them forever, and other listeners' edits once it has returned. If the order forces one of
- * those on it earlier, it gets one more event afterwards, with the latest data as both arguments. No method yields.
+ * those on it earlier and it does not react, it gets one more event afterwards, with the latest data as both
+ * arguments. No method yields.
  */
 export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 	public constructor(
@@ -56,7 +58,8 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 
 	/** Queues an event for the listeners that are connected now. A rollback of `run` discards it. */
 	public enqueue(run: FunctionRun | false, args: T): void {
-		const cause = calls[calls.size() - 1];
+		const cause = calls[calls.size() - 1] as Call | undefined;
+		if (cause !== undefined) cause.hasCausedEvent = true;
 		for (const listener of this.listeners) this.queue.push({ listener, args, run, cause });
 	}
 
@@ -71,16 +74,20 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 			const { listener, args, run } = delivery;
 			if (run !== false && isUndone(run)) continue;
 			const outer = depth > 0 ? callOf(listener) : undefined;
-			if (outer !== undefined) {
-				outer.latest = args[0];
-				if (!isOwn(delivery)) outer.missed = delivery;
-			}
+			if (outer !== undefined) outer.latest = args[0];
 			calls.push(delivery);
-			notify(this.taskLibrary, listener, ...args);
+			if (run !== false && events.mode === "muted") this.notifyOfUndo(run, delivery);
+			else notify(this.taskLibrary, listener, ...args);
 			// A stack overflow in an endless listener skips this line, so also drop the deeper calls.
 			while (calls.size() > depth) calls.pop();
+			if (outer !== undefined && !delivery.hasCausedEvent && !isOwn(delivery)) outer.missed = delivery;
 			if (delivery.missed !== undefined) this.catchUp(delivery);
 		}
+	}
+
+	/** Undoes the listener's edits before the next one runs, which might copy them out of `profile.data`. */
+	private notifyOfUndo({ platform }: FunctionRun, { listener, args }: Delivery<T>): void {
+		withoutEffect(platform, () => notify(this.taskLibrary, listener, ...args));
 	}
 
 	private catchUp({ listener, latest, missed }: Delivery<T>): void {
@@ -93,7 +100,7 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 	 * from before that function must wait, or a rollback of the function would undo the reaction to it.
 	 */
 	private nextIndex(): number {
-		if (events.isPaused) return -1;
+		if (events.mode === "paused") return -1;
 		const { queue } = this;
 		const waiting = new Set<Listener<T>>();
 		return queue.findIndex(({ listener, run }) => {

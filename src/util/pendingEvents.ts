@@ -5,12 +5,15 @@ interface Queueing {
 	deliver(): void;
 }
 
+/**
+ * - `paused`: a rollback is queueing its undo events. No listener runs until all profiles have queued theirs.
+ * - `muted`: the listeners of those events are running, and their changes fire no events.
+ */
+type Mode = "live" | "paused" | "muted";
+
 /** The state that all `onChanged` signals share. */
 export const events = {
-	/** True while a rollback queues its undo events. No listener runs until all profiles have queued theirs. */
-	isPaused: false,
-	/** True while the listeners of an undo event run, and while their edits are undone. Changes then fire no event. */
-	isMuted: false,
+	mode: "live" as Mode,
 	/** The signals that have events which could not be delivered yet. */
 	pending: new Array<Queueing>(),
 };

@@ -1,3 +1,4 @@
+import { Platform } from "../platform/platform";
 import { errorText } from "./errorText";
 import { findRun, isStrict, running } from "./functionRun";
 import { gameLine, noteCallSite } from "./gameLine";
@@ -36,6 +37,13 @@ export function settledValue<R>(returned: R): R {
 	error(value ?? `Baton: the function's Promise was ${tostring(status).lower()}`, 0);
 }
 
+/** Shows a plain table as JSON, since `tostring` would give only its address. */
+function rejectionText({ http }: Platform, reason: unknown): string {
+	if (!typeIs(reason, "table") || getmetatable(reason) !== undefined) return errorText(reason);
+	const [isOk, json] = pcall(() => http.JSONEncode(reason));
+	return isOk ? json : tostring(reason);
+}
+
 /**
  * Like {@link settledValue}, for the result of the running function `by`. A pending Promise is reported and returned.
  * So is a rejected one if `keepsDraft` is set, except in a trade or transaction: the function may have finished its
@@ -60,16 +68,17 @@ export function resultOf<R>(by: Callback, returned: R, keepsDraft = false): R {
 	}
 	const [isOk, value] = pcall(() => settledValue<R>(returned));
 	if (isOk) return value;
+	const text = rejectionText(run.platform, value);
 	const isInCommit = findRun(run, ({ role }) => role === "commit" || role === "lenient")?.role === "commit";
 	if (!keepsDraft || isInCommit || isStrict(run)) {
 		// A Promise's error is usually a table, for which Roblox shows no text.
-		if (!typeIs(value, "string")) print(errorText(value));
+		if (!typeIs(value, "string")) print(`Baton: ${author} returned a rejected Promise: ${text}`);
 		error(value, 0);
 	}
 	reportMistake(run, {
 		code: "promise_rejected",
 		problem: `${author} returned a rejected Promise`,
-		effect: `What it had written to its draft is kept. The error was: ${errorText(value)}`,
+		effect: `What it had written to its draft is kept. The error was: ${text}`,
 		fix: "Fix that error, or check before you write",
 	});
 	return returned;

@@ -73,6 +73,12 @@ const GAME_CODE = {
 	 */
 	stale_read: "warning",
 	/**
+	 * A strict edit or transaction changed a lockless profile and then read its `data`, which [does not show that
+	 * change](drafts.md#strict-mode) yet.
+	 * @fix Read the draft or `ctx.get`. If you need the old value, read it before you write.
+	 */
+	lockless_read: "warning",
+	/**
 	 * A function wrote to a table of its draft after a [helper](drafts.md#helper-functions) had replaced that table, or
 	 * a nested `update` restored a field's old value. The write was not saved, so an item may be duplicated or
 	 * destroyed.

@@ -41,9 +41,9 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		name: "a listener's reaction to an undo event is kept",
 		rules: ["E26"],
 		breaks: (load) => {
-			const { events } = load("src/util/pendingEvents") as { events: { isMuted: boolean } };
+			const { events } = load("src/util/pendingEvents") as { events: { mode: string } };
 			replace(liveData(load), "revert", (revert) => (each, before) => {
-				if (!events.isMuted) revert(each, before);
+				if (events.mode !== "muted") revert(each, before);
 			});
 		},
 	},

@@ -261,7 +261,7 @@ export class PetShop {
 	private applyTo(profile: Transactable<Purse>, draft: Purse, move: Move): void {
 		if (profile === this.guild || move.act % 2 === 0) {
 			apply(draft, move);
-			if (this.ledger.isStrict && !profile.data!.acts.includes(move.act))
+			if (this.ledger.isStrict && profile !== this.guild && !profile.data!.acts.includes(move.act))
 				this.ledger.breaks(`a strict draft of ${profile.key} is not shown`);
 			return;
 		}

@@ -119,4 +119,13 @@ export = () => {
 			});
 		}
 	});
+
+	it("a listener without a flag, which reacts to every other change, gets no extra event", () => {
+		withScene({}, ({ ann }) => {
+			ann.onChanged.once(() => ann.increment("coins", 1));
+			ann.onChanged.connect((now, before) => now.xp === before.xp && ann.increment("xp", 1));
+			ann.increment("coins", 1);
+			same(ann.data.xp, 2, "the edits");
+		});
+	});
 };

@@ -34,14 +34,15 @@ function transfer({ from, to, coins, method, creditsFirst }: Transfer, stage: St
 		};
 		const changed = (data: Data): Data => change({ ...data, pets: [...data.pets] });
 		const read = (draft: Data): unknown => sameData(profile.data, draft) || stage.staleReads++;
+		const showsDraft = strict && owner < GUILD;
 		const isDirect = drafts.has(owner) && (method === "direct" || owner >= GUILD);
 		if (isDirect) change(drafts.get(owner)!);
 		else if (method === "field") {
 			assert(profile.set("pets", changed(strict ? (profile.data as Data) : current(owner)).pets).success);
 			assert(profile.increment("coins", owner === to ? coins : -coins).success);
 		} else if (method === "update") assert(profile.update((data) => changed(data as Data)).success);
-		else assert(profile.edit((data) => [change(data), strict && read(data)]).success);
-		if (owner !== DROP_IN && (strict || !isDirect)) read(current(owner));
+		else assert(profile.edit((data) => [change(data), showsDraft && read(data)]).success);
+		if (showsDraft || !isDirect) read(current(owner));
 	}
 }
 

@@ -1,6 +1,6 @@
 import { editing, transaction } from "../../../src";
 import { expectText, same, thrownBy } from "../assertions";
-import { Change, COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, petsOf, Ways, withScene } from "./scene";
+import { Change, COMMITS, defaults, DELIVERIES, EDITS, forEachWay, pay, petsOf, Ways, withScene } from "./scene";
 
 const STRICT = { strict: true };
 const OTHERS: Ways = { product: (scene, change) => scene.buy(change), take: (scene, change) => scene.sell(change) };
@@ -70,44 +70,54 @@ export = () => {
 			});
 		});
 
-		it("shows a transaction's changes between its calls, also for a lockless key", () => {
+		it("shows a transaction's changes between its calls", () => {
 			withScene(STRICT, (scene) => {
-				for (const profile of [scene.ann, scene.guild()]) {
-					const seen = new Array<number>();
-					const read = () => seen.push(profile.data!.coins);
-					transaction([profile, scene.bob], (ctx) => {
-						const steps = [
-							() => ctx.edit(scene.bob, () => ctx.edit(profile, (data) => [data.coins++, read()])),
-							() => ctx.edit(profile, (data) => data.coins++),
-							() => ctx.set(profile, { ...profile.data!, coins: profile.data!.coins + 1 }),
-							() => scene.cat.edit(() => ctx.set(profile, { ...defaults, coins: 60 })),
-							() => pcall(() => ctx.edit(profile, (data) => error(data.coins++))),
-						];
-						steps.forEach((step) => [step(), read()]);
-						return false;
-					}).unwrap();
-					read();
-					same(seen.join(), "51, 51, 52, 53, 60, 60, 50", "the reads");
-				}
+				const profile = scene.ann;
+				const seen = new Array<number>();
+				const read = () => seen.push(profile.data.coins);
+				transaction([profile, scene.bob], (ctx) => {
+					const steps = [
+						() => ctx.edit(scene.bob, () => ctx.edit(profile, (data) => [data.coins++, read()])),
+						() => ctx.edit(profile, (data) => data.coins++),
+						() => ctx.set(profile, { ...profile.data, coins: profile.data.coins + 1 }),
+						() => scene.cat.edit(() => ctx.set(profile, { ...defaults, coins: 60 })),
+						() => pcall(() => ctx.edit(profile, (data) => error(data.coins++))),
+					];
+					steps.forEach((step) => [step(), read()]);
+					return false;
+				}).unwrap();
+				read();
+				same(seen.join(), "51, 51, 52, 53, 60, 60, 50", "the reads");
 				scene.expectWarnings();
 			});
 		});
 
-		it("shows a lockless draft to every handle, also when the edit runs again", () => {
+		it("keeps showing a lockless key's old data, and warns of a read after a change", () => {
+			const ways: Ways = {
+				edit: (scene, change) => scene.guild().edit(change),
+				"driver.transaction": (scene, change) =>
+					scene.lobby.driver.transaction(
+						[scene.guild()],
+						editing(([data]) => change(data)),
+					),
+			};
+			forEachWay(ways, STRICT, (scene, run) => {
+				const coins = () => scene.lobby.driver.lockless("Guild").unwrap().data!.coins;
+				run((data) => (data.coins = coins() + 1));
+				scene.expectWarnings();
+				let seen: unknown;
+				run((data) => [data.coins++, (seen ??= coins() - data.coins)]);
+				same(seen, -1, "the difference");
+				scene.expectWarnings("lockless_read");
+			});
 			withScene(STRICT, (scene) => {
 				const guild = scene.guild();
-				const coins = () => scene.lobby.driver.lockless("Guild").unwrap().data!.coins;
-				const double = (data: Data) => [data.coins++, (data.coins = guild.data!.coins + coins())];
-				guild.edit(double).unwrap();
-				guild.save().unwrap();
-				same(scene.lobby.coins("Guild"), 102, "the record");
-				scene.lobby.driver
-					.transaction(
-						[guild],
-						editing(([data]) => double(data)),
-					)
-					.unwrap();
-				same(coins(), 206, "the coins");
+				transaction([scene.ann, guild], (ctx) => {
+					ctx.edit(guild, (data) => (data.coins = 0));
+					ctx.edit(scene.ann, (data) => (data.coins += guild.data!.coins));
+				}).unwrap();
+				scene.expectCoins("100, 50, 50");
+				scene.expectWarnings("lockless_read");
 			});
 		});
 
@@ -165,5 +175,14 @@ export = () => {
 				scene.expectWarnings();
 			});
 		}
+	});
+
+	it("an old copy is still a lost write after a listener's read, or if it restores the old table", () => {
+		withScene({ ...STRICT, starter: { pets: [{ name: "dragon" }] } }, ({ ann, bob }) => {
+			bob.onChanged.connect(() => ann.data.xp);
+			const old = ann.data;
+			for (const change of [() => pay(ann, bob, 50), () => [ann.set("pets", []), ann.data.xp]])
+				thrownBy(() => ann.edit(() => [change(), ann.update(() => ({ ...old, xp: 1 }))]), "lost_write");
+		});
 	});
 };

@@ -1,6 +1,8 @@
+import type * as Baton from "../../../src";
+import { Cloud } from "../../../kit/api";
 import { editing, trade, transaction } from "../../../src";
 import { expectText, same } from "../assertions";
-import { COMMITS, Data, DELIVERIES, EDITS, forEachWay, pay, Scene, withScene } from "./scene";
+import { COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, pay, Scene, withScene } from "./scene";
 
 /** Calls `reward` with the amount whenever the profile loses coins. */
 function onSpent(profile: Pick<ReturnType<Scene["guild"]>, "onChanged">, reward: (coins: number) => unknown): void {
@@ -87,6 +89,35 @@ export = () => {
 				ctx.edit(guild, (data) => (data.coins -= 2));
 			}).unwrap();
 			scene.expectCoins("53, 49, 53");
+		});
+	});
+
+	it("a later listener does not see the reward in profile.data", () => {
+		withScene({}, (scene) => {
+			const { bob } = scene;
+			let mirror: unknown;
+			onSpent(bob, (coins) => bob.increment("xp", coins));
+			bob.onChanged.connect(() => (mirror = bob.data.xp));
+			overpay(scene);
+			same(mirror, 0, "the mirror");
+		});
+	});
+
+	it("a reward from a leaderstat's handler stays neither in the data nor in the stats", () => {
+		const cloud = new Cloud({ services: "fast", switches: { deferredSignals: false } });
+		const server = cloud.startServer({ scripts: false });
+		const { DataDriver, leaderstats } = server.require<typeof Baton>("ServerScriptService/Baton/src");
+		const driver = server.run(() => new DataDriver({ name: "PlayerData", defaults }));
+		server.run(() => [leaderstats(driver, { Coins: ({ coins }) => coins, Xp: ({ xp }) => xp }), driver.attach()]);
+		for (const userId of [1, 2]) server.join(userId);
+		cloud.wait(5);
+		server.run(() => {
+			const [ann, bob] = [driver.get(1)!, driver.get(2)!];
+			const stat = (name: string) => bob.player!.FindFirstChild(name, true) as IntValue;
+			let rewards = 0;
+			stat("Coins").Changed.Connect(() => [rewards++, bob.increment("xp", 1)]);
+			pcall(() => ann.edit(() => [pay(ann, bob, 10), error("no luck")]));
+			same(`${rewards} ${bob.data.xp} ${stat("Xp").Value}`, "2 0 0", "the handler's calls and the rewards");
 		});
 	});
 };

@@ -51,6 +51,9 @@ export = () => {
 			"Error occurred, no output from Luau.",
 		);
 		expectText(server.output.join(), "no such pet");
+		const refuse: () => unknown = () => Promise.reject({ reason: "too poor" });
+		server.run(() => pcall(() => profile.edit(refuse)));
+		expectText(server.output[1], "engine.spec:", "too poor");
 	});
 
 	it("servers draw different numbers although the game seeds math.random alike, and a cloud's seed repeats them", () => {
