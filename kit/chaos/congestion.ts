@@ -32,7 +32,7 @@ export class Congestion {
 		const seconds = random.integer(1, MOST_SECONDS);
 		const text = `server ${name} is congested: a trade or transaction waits ${seconds} s before its function runs`;
 		if (!this.injections.happens("congestion", text, id)) return false;
-		this.story.tell(text);
+		this.story.tell(`${text}, so a check before the call may be out of date`);
 		const endAt = world.now() + seconds;
 		do taskLibrary.wait(CHECK_SECONDS);
 		while (world.now() < endAt && !isCancelled());

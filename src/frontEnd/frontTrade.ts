@@ -48,8 +48,8 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 	const extras = new Extras(platform, context.markers);
 	const commit = (): Result<FrontOutcome> => {
 		const began = platform.clock();
-		const waited = awaitStart(platform, sides);
-		if (!waited.success) return waited;
+		const congested = awaitStart(platform, sides);
+		if (!congested.success) return congested;
 		if (platform.clock() - began > MOMENT_SECONDS) change.refresh();
 		const closed = firstClosed(sides);
 		if (closed !== undefined) return err(closed);

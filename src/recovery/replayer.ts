@@ -24,9 +24,9 @@ type Case = Takeover & { readonly redo: RedoRecord };
 const STEPS = quickFor(COMMIT.write);
 
 /**
- * Replays *redo records*. Once a commit is late (rule E7), its server logs the
- * participants' latest data as a redo record, if rule E15 allows one. After a crash, a *replay* writes that data to all
- * their records in one new transaction.
+ * Replays *redo records*. Once a commit is late (rule E7), its server logs the participants' latest data as a redo
+ * record, if rule E15 allows one. After a crash, a *replay* writes that data to all their records in one new
+ * transaction.
  *
  * Invariants: any number of servers may replay the same redo record at once, and the transaction commits only after
  * every record is prepared. A replay never aborts it. Only a server that gives up on it to take a lock does (rule E18).

@@ -26,7 +26,7 @@ export interface LiveListener<D> {
 	readonly onDropped: () => void;
 	/** The session is about to show the outcome of `commit`. Must not run game code. */
 	readonly onCommitBegan: (commit: Commit) => void;
-	/** Called on one participant once its commit has delayed other profiles' changes for 5 s. */
+	/** Called on one participant once its commit is late (rule E7). */
 	readonly onCommitLate: () => void;
 	/**
 	 * The session's part in its commit is over, whether the commit was stored or rolled back. Must not run game code.

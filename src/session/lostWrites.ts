@@ -23,10 +23,13 @@ export interface DraftRun extends FunctionRun {
 	contents?: Checkpoint;
 }
 
-/** Watches the tables and buffers in `values`, which a nested call has replaced in a draft of `run`. */
-export function watchReplaced(run: DraftRun, name: ProfileName, values: ReadonlyArray<defined>): void {
+/**
+ * Watches the tables and buffers in `values`, which a nested call has replaced in a draft of `run`. `copy` is a part of
+ * that draft that cannot contain them, and so is not searched.
+ */
+export function watchReplaced(run: DraftRun, name: ProfileName, values: ReadonlyArray<defined>, copy?: unknown): void {
 	if (values.isEmpty()) return;
-	const attached = new Set<object>();
+	const attached = new Set<object>(typeIs(copy, "table") ? [copy] : []);
 	for (const draft of opened) if (draft.takesWrites) addReachable(attached, draft.tables, true);
 	const tables = addReachable(new Set(), values, true);
 	const contents = (run.contents ??= new Checkpoint([]));

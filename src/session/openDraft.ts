@@ -208,10 +208,11 @@ export class OpenDraft implements Closable {
 			write(value);
 			return isStorable;
 		};
+		let stored = value;
 		// Store a writable copy, since the outer function may write to the value and it may contain frozen tables.
-		const kept = this.keep(data, isStorableBefore, () => write(writableCopy(value)));
+		const kept = this.keep(data, isStorableBefore, () => write((stored = writableCopy(value))));
 		if (!kept.success) write(old);
-		else if (typeIs(old, "table") || typeIs(old, "buffer")) watchReplaced(this.run, this.host.name, [old]);
+		else if (typeIs(old, "table") || typeIs(old, "buffer")) watchReplaced(this.run, this.host.name, [old], stored);
 		return kept;
 	}
 

@@ -138,8 +138,8 @@ function tradeReserved<T extends object>(
 	extras: Extras,
 ): Result<TransactionOutcome> {
 	if ([a, b].some((profile) => profile.ids.includes(id))) return ok("committed");
-	const waited = awaitStart(a.context.store.platform, [a, b]);
-	if (!waited.success) return waited;
+	const congested = awaitStart(a.context.store.platform, [a, b]);
+	if (!congested.success) return congested;
 	const { context } = a;
 	const backlog = backlogOf(context.store.platform);
 	if (backlog.isStuck()) return err(behindStuck(a));
@@ -182,7 +182,7 @@ function tradeReserved<T extends object>(
 	const byMarker = coordinatorOf(trading, guid, extras);
 	// A transaction marker decides a trade in two rounds of writes, and a journal in four. Other changes on the server
 	// wait for the trade, so use a marker if the server is busy with other commits.
-	const isHurried = (waited.value || backlog.isBlocked()) && byMarker.sizeProblem() === undefined;
+	const isHurried = (congested.value || backlog.isBlocked()) && byMarker.sizeProblem() === undefined;
 	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
 		if (throttled !== undefined) return err(off([a, b], throttled));

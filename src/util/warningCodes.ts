@@ -361,7 +361,7 @@ const RECOVERY = {
 /** Trades, transactions and purchases */
 const COMMITS = {
 	/**
-	 * A commit that has taken over 5 s [has no redo record](during-commits.md#limits), so a crash would lose its
+	 * A slow commit [has no redo record](during-commits.md#limits), so a crash would lose its
 	 * players' progress since it began.
 	 * @fix Do not restart servers until it ends.
 	 */

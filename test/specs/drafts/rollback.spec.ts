@@ -1,5 +1,6 @@
 import { editing, trade, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
+import { running } from "../../../src/util/functionRun";
 import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, pay, Scene, Ways, withScene } from "./scene";
 
@@ -285,6 +286,17 @@ export = () => {
 			transaction([ann], (ctx) => !pcall(() => ctx.edit(ann, change))[0]).unwrap();
 			scene.expectCoins("50, 51, 50");
 			scene.expectWarnings("partial_edit");
+		});
+	});
+
+	it("a lockless increment or set does not copy the enclosing draft, unlike a lockless edit", () => {
+		const copies = new Array<number>();
+		const check = () => copies.push((running.run || undefined)?.savepoints?.size() ?? 0) > 0;
+		withScene({ check }, (scene) => {
+			const guild = scene.guild();
+			copies.clear();
+			scene.ann.edit(() => [guild.increment("coins", 1), guild.set("xp", 1), guild.edit((data) => data.xp++)]);
+			same(copies.join(), "0, 0, 1", "the savepoints at each check");
 		});
 	});
 };
