@@ -173,8 +173,9 @@ export function warnOfEmptyMessage(platform: Platform, change: Callback, returne
 	warnOnce(
 		platform,
 		"cancel_ignored",
-		`Baton: the message's function at ${gameLine(change)} returned ${describeReturn(returned)} and changed nothing, but the ` +
-			"message is used up. To keep it for the next load, throw. If this is intended, return nothing",
+		`Baton: the message's function at ${gameLine(change)} returned ${describeReturn(returned)} and changed ` +
+			"nothing, but the message is used up. To keep it for the next load, throw. " +
+			"If this is intended, return nothing",
 		{},
 		`used up ${gameLine(change)}`,
 	);

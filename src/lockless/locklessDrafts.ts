@@ -62,8 +62,9 @@ export class LocklessDrafts<T extends object> implements DraftOwner {
 			const { platform, name: store } = this.context.store;
 			const [place, { key }] = [gameLine(), this];
 			const text =
-				`Baton: the data of the lockless profile "${key}" at ${place} does not show the running function's changes, ` +
-				"so a check can see coins that are already spent. Read the draft or ctx.get, or read before you write";
+				`Baton: the data of the lockless profile "${key}" at ${place} does not show the running ` +
+				"function's changes, so a check can see coins that are already spent. " +
+				"Read the draft or ctx.get, or read before you write";
 			warnOnce(platform, "lockless_read", text, { store, key }, `lockless read ${place}`);
 		}
 		return shown.data;

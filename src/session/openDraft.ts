@@ -184,7 +184,9 @@ export class OpenDraft implements Closable {
 		noteCallSite(run.by, run.caller);
 		reportMistake(run, {
 			code: "stale_read",
-			problem: `profile.data at ${gameLine()} does not show the writes to the draft of the function at ${gameLine(run.by)}`,
+			problem:
+				`profile.data at ${gameLine()} does not show the writes to the draft ` +
+				`of the function at ${gameLine(run.by)}`,
 			effect: "A check can then see coins that are already spent",
 			fix: "Set the driver option strict, read the draft, or write with increment, set or a nested edit",
 			subject: this.host.name,

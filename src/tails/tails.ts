@@ -282,6 +282,11 @@ export class Tails {
 		return this.writer.isInDoubt;
 	}
 
+	/** Returns true if changes are logged to the DataStore, whose writes are much slower. */
+	public isSpilling(): boolean {
+		return this.writer.built.store === "spill" || this.writer.prefersSpill();
+	}
+
 	/** See `TailSlots.isRedoValid`. Does not yield. */
 	public isRedoValid(): boolean {
 		return this.slots.isRedoValid();

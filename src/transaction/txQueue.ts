@@ -36,8 +36,8 @@ class TxQueue {
 			const copies = request.participants.size() > 1 ? COPIES.commit : COPIES.alone;
 			const sides = request.sessions.map(({ profile }) => profile);
 			if (request.lockless.isEmpty()) {
-				const waited = awaitStart(this.platform, sides, copies);
-				return waited.success ? this.lead(request) : this.answer(request, failWith(waited.error));
+				const started = awaitStart(this.platform, sides, copies);
+				return started.success ? this.lead(request) : this.answer(request, failWith(started.error));
 			}
 			const problem = awaitRoom(this.platform, sides, copies);
 			if (problem !== undefined) this.answer(request, failWith(problem));

@@ -50,6 +50,12 @@ export const underLoad: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => replace(backlogs(load), "hasQueued", () => (backlog) => backlog["countRounds"]() > 0),
 	},
 	{
+		name: "a log in the DataStore allows as long a queue as one in MemoryStore",
+		rules: ["E27"],
+		scriptedOnly: "it needs a burst of messages at the slowest latencies",
+		breaks: (load) => replace(trackers(load), "isLogSlow", () => () => false),
+	},
+	{
 		name: "no commit is skipped early",
 		rules: ["E7"],
 		scriptedOnly: "it needs a single message behind a long queue of trades",

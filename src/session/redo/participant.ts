@@ -68,6 +68,7 @@ export class RedoParticipant {
 		this.member = {
 			commit,
 			markers: () => (context.tails !== undefined && context.store.traits.isShared ? context.markers : undefined),
+			isLogSlow: () => context.tails?.isSpilling() === true,
 			touchTail: () => writes.tail.touch(true),
 			onPlanned: () => this.dispatch({ kind: "planned" }),
 		};

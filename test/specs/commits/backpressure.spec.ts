@@ -141,6 +141,28 @@ export = () => {
 		});
 	});
 
+	it("rule E27: with the log in the DataStore, no third slow commit queues behind two without a redo record", () => {
+		playWith({ driver: { logStore: "dataStore" } }, (lobby: Game) => {
+			const square = new Square(lobby);
+			for (const pair of [0, 1, 2]) {
+				lobby.fault({ key: square.profiles[2 * pair].key, effect: "delay", seconds: 2.6, count: 1 });
+				square.startSend(pair);
+			}
+			lobby.world.wait(15);
+			expect(square.ranAt.size()).to.equal(3);
+			expect(lobby.warned("commit_slow")).to.equal(0);
+		});
+	});
+
+	it("rule E7: with the log in the DataStore, a commit without a redo record does not queue behind a trade", () => {
+		playWith({ profile: "live", driver: { logStore: "dataStore" } }, (lobby: Game) => {
+			const square = new Square(lobby);
+			square.start(0);
+			square.startSend(1);
+			expect(backlogOf(lobby.server.platform).hasQueued()).to.equal(false);
+		});
+	});
+
 	it("rule E7: a commit without a redo record neither waits nor becomes late behind a long queue", () => {
 		onSquare((square, lobby) => {
 			for (const pair of $range(0, 9)) square.start(pair);
