@@ -1,10 +1,16 @@
 import { hasRoomFor, withIds } from "./messageIds";
 import { StoredMessage, StoredRecord } from "../types";
 
-/** The most messages in one record's inbox. */
-const MAX_MESSAGES = 50;
-/** The most bytes of JSON for all messages in an inbox. */
-const MAX_BYTES = 16_384;
+/** The most waiting messages, and the most bytes of JSON for them. */
+interface Limit {
+	readonly messages: number;
+	readonly bytes: number;
+}
+
+/** The limit for the messages of one name. */
+const NAME_LIMIT: Limit = { messages: 50, bytes: 16 * 1024 };
+/** The limit for a whole inbox. It is higher, so that gifts which a player cannot accept do not block a ban. */
+const INBOX_LIMIT: Limit = { messages: 75, bytes: 22 * 1024 };
 
 /**
  * The `Name` under which a sender's inbox keeps a transaction's message that the recipient's record has rejected, for
@@ -52,7 +58,7 @@ export function withoutMessages(record: StoredRecord, ids: ReadonlyArray<string>
 	return { ...left, Meta: { ...left.Meta, MessageIds: withIds(MessageIds, found) } };
 }
 
-/** Returns the record with one more message in its inbox, or undefined if the inbox is full. */
+/** Returns the record with one more message in its inbox, or undefined if it does not fit (rule 9.7). */
 export function withOne(
 	record: StoredRecord,
 	message: StoredMessage,
@@ -62,8 +68,11 @@ export function withOne(
 	// Do not count undelivered outgoing messages toward the inbox limit. Otherwise two players who hold messages for
 	// each other would block each other.
 	const inbox = [...Inbox.filter((each) => !isKept(each)), message];
-	const bytes = inbox.reduce((sum, each) => sum + bytesOf(each), 0);
-	const fits = inbox.size() <= MAX_MESSAGES && bytes <= MAX_BYTES && hasRoomFor(message.Id, idsOf(record));
+	const sameName = inbox.filter(({ Name }) => Name === message.Name);
+	const isWithin = (messages: ReadonlyArray<StoredMessage>, limit: Limit): boolean =>
+		messages.size() <= limit.messages && messages.reduce((sum, each) => sum + bytesOf(each), 0) <= limit.bytes;
+	const fits =
+		isWithin(sameName, NAME_LIMIT) && isWithin(inbox, INBOX_LIMIT) && hasRoomFor(message.Id, idsOf(record));
 	return fits ? withInbox(record, [...Inbox, message]) : undefined;
 }
 

@@ -15,7 +15,7 @@ import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../common/recoveryB
 const USERS = [...PLAYERS, ABSENT];
 /** Two seeds of seven. */
 const HANDLER_SEEDS = [1, 6];
-const INBOX_MESSAGES = 50;
+const INBOX_MESSAGES = 75;
 
 /** Plays the impatient players of a seed. */
 export function playImpatient(seed: number): SideReport {

@@ -145,7 +145,7 @@ export class PetShop extends Game<Pets> {
 	public setInbox(isFull: boolean): void {
 		const record = this.record(keyOf(DAN))!;
 		const Inbox: Array<StoredMessage> = (record.Meta.Inbox ?? []).filter(({ Name }) => Name !== "spam");
-		for (let count = 0; isFull && count < 50; count++) Inbox.push({ Id: `1~${count}`, Name: "spam" });
+		for (let count = 0; isFull && count < 75; count++) Inbox.push({ Id: `1~${count}`, Name: "spam" });
 		this.world.store(STORE).set(keyOf(DAN), { ...record, Meta: { ...record.Meta, Inbox } });
 	}
 

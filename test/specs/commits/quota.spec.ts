@@ -179,7 +179,7 @@ export = () => {
 		for (const closes of [true, false]) {
 			playPets((shop, other, world) => {
 				const record = shop.record(GUILD)!;
-				const Inbox = table.create(50, 0).map((_, index) => ({ Id: `1~${index}`, Name: "spam" }));
+				const Inbox = table.create(75, 0).map((_, index) => ({ Id: `1~${index}`, Name: "spam" }));
 				world.store(STORE).set(GUILD, { ...record, Meta: { ...record.Meta, Inbox } });
 				const guild = closes ? other.guild() : undefined;
 				shop.outage({ store: MARKER_STORE, effect: "delay", seconds: 5, count: 1 });

@@ -205,7 +205,7 @@ export = () => {
 		withPosts({}, ([here], world) => {
 			world.wait(SETTLE_SECONDS);
 			const Inbox = new Array<{ Id: string; Name: string; Value: number }>();
-			for (let id = 0; id < 50; id++) Inbox.push({ Id: `1~${id}`, Name: "unknown", Value: 1 });
+			for (let id = 0; id < 75; id++) Inbox.push({ Id: `1~${id}`, Name: "unknown", Value: 1 });
 			world.store(STORE).set(KEY, recordOf(0, { Meta: { Turn: 1, Migrations: [], Inbox } }));
 			const { task: lib } = here.server.platform;
 			let sending: thread | undefined;

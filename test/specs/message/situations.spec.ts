@@ -295,11 +295,11 @@ export = () => {
 					transaction([profile], (ctx) => {
 						ctx.set(profile, { coins: 5 });
 						ctx.send(here.grant, USER, 1);
-						ctx.send(here.grant, OTHER, 1);
+						ctx.send(here.letter, OTHER, "thanks");
 					}),
 				);
 				expect(failureOf(paid).cause?.type).to.equal("inbox_full");
-				expect(`${profile.data.coins} ${torn.data.coins}`).to.equal("0 0");
+				expect(`${profile.data.coins} ${torn.data.letters}`).to.equal("0 nil");
 				here.release(profile).unwrap();
 				expect(`${here.coins()} ${here.waiting()}`).to.equal("0 0");
 			});
