@@ -62,7 +62,7 @@ export interface StoredMeta {
 	readonly Migrations: ReadonlyArray<string>;
 	/** Points to the journal of an unfinished trade. */
 	readonly PendingTransaction?: StoredPointer;
-	/** The ids of the newest 200 committed trades, transactions and purchases, so that none is applied twice. */
+	/** The ids of the last 200 commits and of up to 20 older purchases, oldest first, so that none is applied twice. */
 	readonly TransactionIds?: ReadonlyArray<string>;
 	/**
 	 * The token of a trade that recovery has finished before its pointer reached this record. If that write arrives

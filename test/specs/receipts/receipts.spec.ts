@@ -1,5 +1,6 @@
 import { boundReceipts, receipts } from "../../../src/receipts/receipts";
 import { trade } from "../../../src/transaction/trade";
+import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";
 import { expectText, thrownBy } from "../assertions";
 import { Coins, Game, KEY, USER } from "../game";
@@ -398,15 +399,40 @@ export = () => {
 			});
 		});
 
-		it("is bounded: 200 of purchases, trades and transactions, the oldest out", () => {
+		it("is bounded: the last 200 ids, and 20 older purchases", () => {
 			openShop((shop) => {
-				for (let index = 1; index <= 201; index++)
+				for (let index = 1; index <= 221; index++)
 					expect(shop.answer(receiptOf(`P${index}`))).to.equal("granted");
 				const ids = shop.record(KEY)!.Meta.TransactionIds!;
-				expect(ids.size()).to.equal(200);
+				expect(ids.size()).to.equal(220);
 				expect(ids[0]).to.equal("receipt:P2");
-				expect(shop.coins()).to.equal(START + 201 * PACK);
+				expect(shop.coins()).to.equal(START + 221 * PACK);
 			});
 		});
+
+		for (const kind of ["trades", "transactions"]) {
+			it(`a purchase is not granted again after 210 ${kind} [long]`, () => {
+				openShop((shop, world, { player, profile }) => {
+					expect(shop.answer()).to.equal("granted");
+					const other = shop.join(USER + 1).profile;
+					for (const index of $range(1, 210)) {
+						const commit = () =>
+							kind === "trades"
+								? trade(profile, other, (a, b) => [{ ...a }, { coins: b.coins + 1 }])
+								: transaction([profile], (ctx) => ctx.set(profile, { ...ctx.get(profile) }), {
+										id: `t${index}`,
+									});
+						expect(shop.run(commit).unwrap()).to.equal("committed");
+						world.wait(2);
+					}
+					shop.server.leave(player);
+					shop.waitUntilFree();
+					expect(shop.record()!.Meta.TransactionIds!.size()).to.equal(201);
+					shop.join();
+					expect(shop.answer()).to.equal("granted");
+					expect(shop.coins()).to.equal(START + PACK);
+				});
+			});
+		}
 	});
 };
