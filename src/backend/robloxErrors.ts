@@ -81,6 +81,9 @@ const NO_ACCESS_IN_STUDIO: ReadonlyArray<string> = [
 	"invaliduniverse",
 ];
 
+/** Lowercase phrases of throttling errors. Older messages have only the description, without a name. */
+const THROTTLED: ReadonlyArray<string> = ["throttled", "request rate exceeds"];
+
 function holds(text: string, words: string): boolean {
 	return text.find(words, 1, true)[0] !== undefined;
 }
@@ -94,6 +97,12 @@ export function isMemoryFull(reason: string): boolean {
 function withoutTail(text: string): string {
 	const [tail] = text.find(" API: ", 1, true);
 	return tail === undefined ? text : text.sub(1, tail - 1);
+}
+
+/** Returns true if a DataStore error reports too many requests: to a key, a store, or from a server or game. Pure. */
+export function isThrottled(message: string): boolean {
+	const text = withoutTail(message).lower();
+	return THROTTLED.some((words) => holds(text, words));
 }
 
 /**

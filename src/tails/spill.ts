@@ -1,4 +1,5 @@
 import { Change } from "../backend/backend";
+import { isThrottled } from "../backend/robloxErrors";
 import { Store } from "../backend/store";
 import { timeoutOf, Waiting } from "../backend/timeouts";
 import { shortToken } from "../record/tail";
@@ -55,6 +56,11 @@ export class OwnSpill {
 	/** Returns true if the server's request budget is empty, so that a write would wait in Roblox's queue. */
 	public wouldQueue(): boolean {
 		return this.store.budget?.isEmpty() === true;
+	}
+
+	/** Returns true if Roblox throttled the last failed call. All servers share the store, so retries add to that. */
+	public isThrottled(): boolean {
+		return isThrottled(this.problem);
 	}
 
 	/** Returns the current timeout for a write of the spill log, in seconds. */

@@ -464,7 +464,12 @@ export class Tails {
 		} else if (outcome.kind === "failed") {
 			if (coverage.failures === 0 && built.store === "spill") this.schedule(RETRY_SECONDS);
 			const { quickTries = 0 } = this;
-			if (quickTries > 0 && outcome.cause === "spill" && !writer.spill.wouldQueue()) {
+			if (
+				quickTries > 0 &&
+				outcome.cause === "spill" &&
+				!writer.spill.wouldQueue() &&
+				!writer.spill.isThrottled()
+			) {
 				this.quickTries = quickTries - 1;
 				this.retryIn(math.max(QUICK_RETRY.seconds, this.collectSeconds / QUICK_RETRY.timeShare));
 			}

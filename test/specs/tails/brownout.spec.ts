@@ -10,8 +10,8 @@ function reportEmptyBudget({ server }: Town): void {
 }
 
 /** Fails the log, and then saves one player ahead of it. Returns the log's tries in the next `seconds`. */
-function triesAfterSave(town: Town, seconds: number): number {
-	const failing = town.spillFault({ effect: "failBefore" });
+function triesAfterSave(town: Town, seconds: number, message?: string): number {
+	const failing = town.spillFault({ effect: "failBefore", message });
 	town.build(6);
 	town.world.wait(8);
 	const before = failing.hits;
@@ -62,6 +62,18 @@ export = () => {
 			expect(triesAfterSave(town, 3) <= 3).to.equal(true);
 		});
 	});
+
+	for (const message of [
+		"DataStoreService: DatastoreThrottled: Too many requests. API: UpdateAsync, Data Store: CKTails",
+		"502: API Services rejected request with error. The request rate exceeds the allowed maximum for the datastore.",
+		"DataStoreService: StandardWriteExperienceThrottled: StandardWrite request was throttled by experience limits.",
+	]) {
+		it(`rule T5.8: there are no quick retries after the error "${message}"`, () => {
+			withSpill((town) => {
+				expect(triesAfterSave(town, 3, message) <= 3).to.equal(true);
+			});
+		});
+	}
 
 	it("retries whose responses are lost stay within the 4 MB a minute of the log's key", () => {
 		withSpill((town, world) => {
