@@ -149,6 +149,7 @@ export class DeskStore {
 			userOf: (key, userIds) => this.keys.userOf(key, userIds),
 			saved: () => {},
 			isClosing: false,
+			isClosed: false,
 		};
 	}
 

@@ -110,11 +110,12 @@ export class DataDriver<T extends object> {
 		this.onSaved = parts.onSaved;
 		this.closeBy = (deadline) => parts.closeBy(deadline).success && !parts.context.trades.mayLand();
 		const { place } = parts.context.store;
-		const playing = (): Array<Profile<T>> =>
-			parts.slots
-				.sessions()
-				.mapFiltered(({ profile }) => (profile.active && profile.player !== undefined ? profile : undefined));
-		if (!this.server.enter(place, this.closeBy, playing)) {
+		const sessions = {
+			hurry: () => parts.hurry(),
+			end: () => parts.endSessions(),
+			list: () => parts.slots.sessions(),
+		};
+		if (!this.server.enter(place, this.closeBy, sessions)) {
 			error(
 				`Baton: this server already has a DataDriver named "${place}"; share that ` +
 					"driver, or use another name or scope. If it is a store of Baton's " +
@@ -128,7 +129,7 @@ export class DataDriver<T extends object> {
 		this.slips.expectAttach(
 			() =>
 				this.sessions === undefined &&
-				!parts.context.isClosing &&
+				!parts.context.isClosed &&
 				(this.readySignal.isHeard() || this.observers.isHeard()),
 		);
 	}
@@ -146,16 +147,17 @@ export class DataDriver<T extends object> {
 			error(`Baton: driver "${this.name}" is attached already; call attach only once`, 2);
 		// A script that starts late cannot know that the server is shutting down, so attach without loading instead of
 		// throwing.
-		if (this.server.isClosing()) this.parts.context.isClosing = true;
-		else if (this.parts.context.isClosing)
+		if (this.server.isClosing()) this.parts.context.isClosed = true;
+		else if (this.parts.context.isClosed)
 			error(`Baton: driver "${this.name}" is closed and cannot be attached; create a new driver`, 2);
 		this.kernel = kernel;
 		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
 		// destroyed.
 		inOwnThread(this.platform, () => {
 			this.begin();
-			if (!this.parts.context.isClosing) this.parts.link.start(kernel.scheduler);
+			this.parts.link.start(kernel.scheduler);
 			heedRestarts(this.parts.context, this.parts.slots);
+			if (!this.parts.context.isClosed) this.parts.copies.attach();
 			this.sessions = new PlayerSessions(this.parts, kernel, this.readySignal, this.failedSignal, this.observers);
 			this.sessions.start();
 		});
@@ -164,7 +166,7 @@ export class DataDriver<T extends object> {
 	/**
 	 * Takes the session lock of `key` and returns its profile, creating the record if needed. `key` is a user id or a
 	 * DataStore key. Call `profile.release` when you are done. You do not need this for players, whom `attach` loads.
-	 * Yields.
+	 * The profile gets the write-ahead log and lock handoff, whether or not the driver is attached. Yields.
 	 *
 	 * If another server holds the lock, the load fails immediately unless you set `options.waitForLock`. DataStore
 	 * errors are retried for up to `lockWaitSeconds`. A failed load leaves the record unchanged.
@@ -176,7 +178,11 @@ export class DataDriver<T extends object> {
 	public load(key: number | string | UserLike, options: LoadOptions = {}): Result<Profile<T>> {
 		checkColon(this, DataDriver);
 		const request = this.requestOf(key, readLoadOptions("driver.load", options));
-		const open = (): Result<Session<T>> => (request.success ? this.parts.opener.open(request.value) : request);
+		const open = (): Result<Session<T>> => {
+			if (!request.success) return request;
+			this.parts.link.start();
+			return this.parts.opener.open(request.value);
+		};
 		const loaded = runOutside(this.platform, "driver.load", open, "Load the profile before that call");
 		if (loaded.success) return ok(loaded.value.profile);
 		this.parts.context.gate.hints.loadFailed(request.success ? request.value.key : tostring(key), loaded.error);
@@ -213,7 +219,7 @@ export class DataDriver<T extends object> {
 		if (!named.success) return named;
 		const details = { store: this.name, key };
 		this.server.bindClose();
-		if (this.parts.context.isClosing) {
+		if (this.parts.context.isClosed) {
 			return err(
 				new BatonError(
 					"profile_closed",
@@ -435,8 +441,8 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Saves and releases all profiles, and stops loading new ones. Baton calls this automatically at shutdown. Yields
-	 * for up to 28 s, and is safe to call again. After it succeeds, you can create another driver with the same name.
+	 * Saves and releases all profiles, and refuses later loads and sends. Baton calls this automatically at shutdown.
+	 * Yields for up to 28 s, and is safe to call again. After it succeeds, you can create another driver with the same name.
 	 *
 	 * Errors: `roblox`, listing the keys that were not released in time. Baton keeps retrying while the server runs.
 	 */
@@ -456,7 +462,7 @@ export class DataDriver<T extends object> {
 	 */
 	private profileBarred(session: Session<T>): void {
 		if (this.sessions !== undefined) this.sessions.endUnfinished(session);
-		else this.platform.task.spawn(() => session.profile.release());
+		else this.platform.task.spawn(() => session.releaseForDriver());
 		this.kernel?.events.transactionEnded.fire(session.key, true);
 	}
 
@@ -465,7 +471,7 @@ export class DataDriver<T extends object> {
 	 * an effect.
 	 */
 	private begin(): void {
-		if (this.parts.context.isClosing) return;
+		if (this.parts.context.isClosed) return;
 		this.server.bindClose();
 		this.parts.runOn((this.kernel ?? this.server.sharedKernel()).scheduler);
 	}

@@ -26,8 +26,9 @@ import { HandoffLink } from "./handoffLink";
 import { Keys } from "./keys";
 import { DriverSettings } from "./options";
 import { MessageLink } from "./messageLink";
+import { OtherCopies } from "./otherCopies";
 import { OpenerParts, ProfileOpener } from "./profileOpener";
-import { ServerState } from "./serverState";
+import { ClosingSession, ServerState } from "./serverState";
 import { SharingLink } from "./sharingLink";
 import { storePlace } from "./storePlace";
 
@@ -66,6 +67,7 @@ export class DriverParts<T extends object> {
 	public readonly link: HandoffLink<T>;
 	public readonly opener: ProfileOpener<T>;
 	public readonly keys: Keys;
+	public readonly copies: OtherCopies;
 	/** Undefined without `shareWith`. */
 	public readonly sharing?: SharingLink<T>;
 	/** The signal behind `DataDriver.onSaved`. */
@@ -87,12 +89,14 @@ export class DriverParts<T extends object> {
 	};
 	private readonly autosave: Autosave;
 	private readonly flushes: Autosave;
+	/** Set while this driver shortens the saves' wait for the log. See `Tails.hurry`. */
+	private endHurry?: () => void;
 
 	/** Throws if an option that describes the data, such as `defaults`, is invalid. */
 	public constructor(
 		public readonly settings: DriverSettings<T>,
 		platform: Platform,
-		server: ServerState,
+		private readonly server: ServerState,
 		jobId: string,
 		hears: PartsListener<T>,
 	) {
@@ -130,6 +134,7 @@ export class DriverParts<T extends object> {
 			trades: new OpenTrades(platform),
 			metric: metricOf(platform, store.place, settings.onMetric),
 			isClosing: false,
+			isClosed: false,
 			isRestarting: false,
 			userOf: (key, userIds) => this.keys.userOf(key, userIds),
 			saved: (key, data, userIds) => {
@@ -160,7 +165,8 @@ export class DriverParts<T extends object> {
 			slots,
 			acquirer,
 			keys,
-			open: (key) => this.opener.open({ key, waitsForLock: false, localSeconds: 0, isWanted: () => true }),
+			open: (key) =>
+				this.opener.open({ key, waitsForLock: false, localSeconds: 0, isWanted: () => true, isInternal: true }),
 		});
 		this.link = new HandoffLink({
 			context,
@@ -172,8 +178,10 @@ export class DriverParts<T extends object> {
 			handOver: hears.handOver,
 		});
 		this.lockless = new LocklessProfiles(context, this.flushes);
+		this.copies = new OtherCopies(store, settings.isLocal === true);
 		this.opener = new ProfileOpener({
 			context,
+			copies: this.copies,
 			lockWaitSeconds: settings.lockWaitSeconds,
 			acquirer,
 			autosave,
@@ -219,24 +227,38 @@ export class DriverParts<T extends object> {
 	}
 
 	/**
-	 * Releases all profiles, and yields until pending work is done or until `deadline` on the platform's clock. Errors:
-	 * `roblox`.
+	 * Prepares for the end of the server or driver: shortens waits and retry delays, and applies the rules for a closing
+	 * server, such as T4a.6. The game can still use the driver. Does not yield.
+	 */
+	public hurry(): void {
+		this.context.isClosing = true;
+		this.endHurry ??= this.context.tails?.hurry();
+		this.acquirer.close();
+		this.follower?.close();
+		for (const { writes } of this.slots.sessions()) writes.queue.close();
+		this.lockless.hurry();
+	}
+
+	/** Starts the release of every session, which runs the game's `onReleasing` handlers. Does not yield. */
+	public endSessions(): void {
+		const { platform } = this.context.store;
+		for (const session of this.slots.sessions()) platform.task.spawn(() => session.releaseForDriver());
+	}
+
+	/**
+	 * Releases all profiles, refuses further loads and sends, and yields until pending work is done or
+	 * until `deadline` on the platform's clock. Errors: `roblox`.
 	 */
 	public closeBy(deadline: number): Result<undefined> {
 		const { name, platform } = this.context.store;
-		this.context.isClosing = true;
-		const endHurry = this.context.tails?.hurry();
+		this.hurry();
+		// End the sessions before refusing sends, since the game's handlers may still send.
+		this.endSessions();
+		this.context.isClosed = true;
 		this.autosave.stop();
-		this.acquirer.close();
-		this.follower?.close();
-		this.lockless.startClosing();
-		for (const slot of this.slots.all()) {
-			slot.load?.wake();
-			const { session } = slot;
-			if (session === undefined) continue;
-			platform.task.spawn(() => session.profile.release());
-			session.writes.queue.close();
-		}
+		this.copies.detach();
+		for (const slot of this.slots.all()) slot.load?.wake();
+		platform.task.spawn(() => this.closeLockless(deadline - SHUTDOWN.pause));
 		this.slots.waitUntilEmpty(deadline - SHUTDOWN.release);
 		this.lockless.waitUntilEmpty(deadline - SHUTDOWN.release);
 		for (const session of this.slots.sessions()) session.cut();
@@ -249,7 +271,8 @@ export class DriverParts<T extends object> {
 		this.follower?.waitUntilDone(deadline);
 		// Wait for orphaned locks last, since a release request during any wait above can start another check for one.
 		this.acquirer.waitUntilGivenBack(deadline);
-		endHurry?.();
+		this.endHurry?.();
+		this.endHurry = undefined;
 		this.context.store.budget?.holders.delete(this.slots);
 		if (this.unprotectedSince() === math.huge) healthMonitorOf(platform).drivers.delete(this);
 		const left = this.slots.keys();
@@ -269,5 +292,18 @@ export class DriverParts<T extends object> {
 			"save are lost unless they reached the write-ahead log.";
 		logWarning(platform, "shutdown_unsaved", `${message} ${describeUnprotected(platform)}`, { store: name });
 		return err(new BatonError("roblox", message, { store: name, retryable: true }));
+	}
+
+	/**
+	 * Closes the lockless profiles once all `onReleasing` handlers have run, since those may edit them (rule 7.5).
+	 * Yields only if a handler waits for a commit, at most until `deadline` on the platform's clock.
+	 */
+	private closeLockless(deadline: number): void {
+		const { lockless, server } = this;
+		const sessions: ReadonlyArray<ClosingSession> = server.isClosing() ? server.sessions() : this.slots.sessions();
+		const delayed = sessions.filter((session) => session.hasDelayedHandlers());
+		if (!delayed.isEmpty()) lockless.flush();
+		for (const session of delayed) session.changes.until(() => !session.hasDelayedHandlers(), deadline);
+		lockless.startClosing();
 	}
 }

@@ -10,6 +10,7 @@ import { backlogOf } from "../session/backlog";
 import { earlierChangesOf } from "../session/earlierChanges";
 import { KeySlots } from "../session/keySlots";
 import { dataStoreLogUsersOf } from "../tails/logStore";
+import { inOwnThread } from "../util/ownThread";
 import { HEARTBEAT } from "../util/timing";
 import { MessageLink } from "./messageLink";
 import { DriverSettings } from "./options";
@@ -60,8 +61,25 @@ export class HandoffLink<T extends object> {
 		sweep.finishers.set(context.store.place, (...request) => finishRecord(context, ...request));
 	}
 
-	/** Starts handoff and the write-ahead log, unless the options or the environment disable them. Does not yield. */
-	public start(scheduler: SchedulerLike): void {
+	/**
+	 * Starts handoff and the write-ahead log, unless the options or the environment disable them, or the driver is
+	 * closed. Call this before each load. `attach` passes its kernel's `scheduler` for the heartbeat. Does not yield.
+	 */
+	public start(scheduler?: SchedulerLike): void {
+		const { context, server } = this.parts;
+		if (context.isClosed) return;
+		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
+		// destroyed.
+		inOwnThread(context.store.platform, () => {
+			if (context.handoff === undefined) this.connect();
+			const { handoff } = context;
+			if (scheduler !== undefined) handoff?.start(scheduler);
+			else if (handoff !== undefined)
+				internalsOf(handoff).heartbeat.startByDefault(server.sharedKernel().scheduler);
+		});
+	}
+
+	private connect(): void {
 		const { handoff, jobId, backend } = this.parts.settings;
 		const { context, slots } = this.parts;
 		const { platform, place: name } = context.store;
@@ -82,7 +100,7 @@ export class HandoffLink<T extends object> {
 			tails.enable(context.store.traits.usesHttp);
 			// Studio's separate MemoryStore has no heartbeats of live servers, so they would all seem to have crashed.
 			if (!platform.isStudio) sweep.start();
-			// Add the sessions that were loaded before the log was enabled.
+			// A send may have opened a record already, to empty its inbox.
 			for (const { writes } of slots.sessions()) writes.joinTails();
 		}
 		this.parts.server.useHandoff(used);
@@ -123,7 +141,6 @@ export class HandoffLink<T extends object> {
 			},
 		});
 		requests.box.listen(() => !slots.sessions().isEmpty());
-		used.start(scheduler);
 	}
 
 	/**

@@ -54,7 +54,7 @@ export class MessageLink<T extends object> implements Reach {
 
 	public takeOver(key: string): boolean {
 		const opened = this.parts.open(key);
-		return opened.success && opened.value.profile.release().success;
+		return opened.success && opened.value.releaseForDriver().success;
 	}
 
 	public awaitEarlier(): void {

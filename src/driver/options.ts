@@ -132,9 +132,9 @@ export interface DriverOptions<T extends object> {
 	/** Seconds added to `lockTtlSeconds` to allow for differences between clocks. Default: 60. */
 	readonly lockSkewSeconds?: number;
 	/**
-	 * Whether a server asks the lock's holder to release a joining player's data. Pass `false` to disable it, or your
-	 * own {@link Handoff}. Default: enabled if the driver is attached on a live server, does not store records in
-	 * memory, and has no `jobId`.
+	 * Whether a server asks the lock's holder to release the data that it wants to load. Pass `false` to disable it, or your
+	 * own {@link Handoff}. Default: enabled on a live server, unless the driver stores records in memory or has a
+	 * `jobId`.
 	 */
 	readonly handoff?: boolean | Handoff;
 	/**

@@ -83,8 +83,8 @@ export class PlayerSessions<T extends object> {
 		if (open !== undefined) return ok(open);
 		const stay = this.stays.get(player) ?? this.begin(player);
 		if (stay === undefined) {
-			const { isClosing } = this.parts.context;
-			return err(isClosing && isHere(player) ? this.closedError(player) : this.leftError(player));
+			const { isClosed } = this.parts.context;
+			return err(isClosed && isHere(player) ? this.closedError(player) : this.leftError(player));
 		}
 		const loaded = stay.loaded.wait()!;
 		if (!loaded.success) return loaded;
@@ -121,7 +121,7 @@ export class PlayerSessions<T extends object> {
 			if (stay.strandedBy !== failure) return;
 			stay.strandedBy = undefined;
 			const { context, opener } = this.parts;
-			if (!stay.present || context.isClosing || opener.active(stay.key) !== undefined) return;
+			if (!stay.present || context.isClosed || opener.active(stay.key) !== undefined) return;
 			logWarning(
 				this.platform,
 				"reacquire_failed",
@@ -154,7 +154,7 @@ export class PlayerSessions<T extends object> {
 		const player = session.profile.player;
 		const stay = player !== undefined ? this.stays.get(player) : undefined;
 		if (stay !== undefined && stay.session === session) this.finish(stay, reason);
-		this.platform.task.spawn(() => session.profile.release());
+		this.platform.task.spawn(() => session.releaseForDriver());
 	}
 
 	private announce(player: Player): void {
@@ -168,7 +168,7 @@ export class PlayerSessions<T extends object> {
 	}
 
 	private begin(player: Player, announced = false): Stay<T> | undefined {
-		if (this.parts.context.isClosing || this.departed.has(player) || !isHere(player)) return undefined;
+		if (this.parts.context.isClosed || this.departed.has(player) || !isHere(player)) return undefined;
 		// If the user left and rejoined in one frame, process the deferred leave first.
 		const leaver = this.byUser.get(player.UserId);
 		if (leaver !== undefined && this.departed.has(leaver.player))
@@ -266,7 +266,7 @@ export class PlayerSessions<T extends object> {
 		stay.loaded.resolve(err(this.leftError(player)));
 		if (session === undefined) this.parts.slots.get(stay.key)?.load?.wake();
 		// After a rejoin the profile is the new instance's.
-		if (session !== undefined && session.profile.player === player) session.profile.release();
+		if (session !== undefined && session.profile.player === player) session.releaseForDriver();
 	}
 
 	/** The same user has joined as a newer instance: the old one's session is over, and the new one has the profile. */

@@ -19,6 +19,7 @@ import { HEARTBEAT } from "../util/timing";
 import { HandoffLink } from "./handoffLink";
 import { isHere } from "./isHere";
 import { keyError } from "./keys";
+import { OtherCopies } from "./otherCopies";
 
 export interface OpenerParts<T extends object> {
 	readonly context: ResolverContext<T> & SessionContext<T>;
@@ -29,6 +30,7 @@ export interface OpenerParts<T extends object> {
 	readonly slots: KeySlots<T>;
 	readonly lockless: LocklessProfiles<T>;
 	readonly link: HandoffLink<T>;
+	readonly copies: OtherCopies;
 	readonly hasLeft: (player: Player) => boolean;
 	/** Called when a profile closes because its lock was lost. */
 	readonly onLost: (session: Session<T>) => void;
@@ -48,6 +50,8 @@ export interface OpenRequest {
 	readonly abandons?: string;
 	readonly isWanted: () => boolean;
 	readonly player?: Player;
+	/** True if Baton releases the key again at once, and the game never gets the profile. */
+	readonly isInternal?: boolean;
 }
 
 /** Loads profiles: waits until this server is done with the key, takes its session lock and starts a session. */
@@ -72,7 +76,7 @@ export class ProfileOpener<T extends object> {
 		const adopted = this.waitForKey(request, started + request.localSeconds);
 		if (!adopted.success) return adopted;
 		if (adopted.value !== undefined) return ok(adopted.value);
-		const slot = slots.reserve(key);
+		const slot = request.isInternal === true ? slots.reserve(key) : this.reserveForGame(key);
 
 		// Take the lock. This includes any handoff, recovery from the holder's log, and finishing of a trade.
 		context.handoff?.awaitFirstBeat(HEARTBEAT.first);
@@ -104,6 +108,13 @@ export class ProfileOpener<T extends object> {
 		return this.settle(slot, ok(session));
 	}
 
+	/** Reserves a key whose profile the game will get, and warns if another copy of Baton has it open. */
+	private reserveForGame(key: string): Slot<T> {
+		const slot = this.parts.slots.reserve(key);
+		slot.onFreed = this.parts.copies.open(key);
+		return slot;
+	}
+
 	/** Ends a load. Defers waking the key's waiters, who may release the profile, until the caller has received it. */
 	private settle(slot: Slot<T>, opened: Result<Session<T>>): Result<Session<T>> {
 		const { context, slots, link } = this.parts;
@@ -128,7 +139,7 @@ export class ProfileOpener<T extends object> {
 				const waited = this.waitForKey(request, started + request.localSeconds);
 				if (!waited.success) return waited;
 				if (waited.value === undefined) break;
-				const released = waited.value.profile.release();
+				const released = waited.value.releaseForDriver();
 				if (!released.success) return released;
 			}
 			const slot = slots.reserve(request.key);
@@ -227,7 +238,7 @@ export class ProfileOpener<T extends object> {
 	}
 
 	private start(first: Slot<T>, loaded: Loaded<T>): Session<T> {
-		const { context, slots, autosave } = this.parts;
+		const { context, autosave } = this.parts;
 		const { key } = first;
 		let slot = first;
 		const occupy = (free: Slot<T>): void => {
@@ -243,7 +254,7 @@ export class ProfileOpener<T extends object> {
 			reopen: () => {
 				const problem = this.unwantedAgain(session) ?? this.takenError(key);
 				if (problem !== undefined) return err(problem);
-				occupy(slots.reserve(key));
+				occupy(this.reserveForGame(key));
 				return ok(slot.changes);
 			},
 			onReacquire: (failure) => this.parts.onReacquire(session, failure),
@@ -285,7 +296,7 @@ export class ProfileOpener<T extends object> {
 		const { key, player } = request;
 		const { context } = this.parts;
 		const { name: store } = context.store;
-		if (context.isClosing) {
+		if (context.isClosed) {
 			return new BatonError(
 				"profile_closed",
 				`Baton: driver "${store}" is closing, so it loads no more profiles`,

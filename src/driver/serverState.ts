@@ -1,11 +1,12 @@
 import { Handoff } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
+import { Session } from "../session/session";
 import { runAll } from "../util/parallel";
 import { perPlatform } from "../util/perPlatform";
 import { SHUTDOWN } from "../util/timing";
 import { logWarning } from "../util/warnings";
+import { awaitGracePeriod } from "./gracePeriod";
 import { Kernel, plainKernel } from "./kernel";
-import { awaitLeaving, Playing } from "./lastPlayers";
 
 /**
  * Closes a driver. Yields until its profiles are released or `deadline`, on the platform's clock, has passed. Returns
@@ -13,13 +14,27 @@ import { awaitLeaving, Playing } from "./lastPlayers";
  */
 type CloseBy = (deadline: number) => boolean;
 
+/** What a shutdown needs from a session. */
+export interface ClosingSession extends Pick<Session<object>, "changes" | "hasDelayedHandlers"> {
+	readonly profile: { readonly active: boolean; readonly player?: Player };
+}
+
+/** The sessions of a driver or drop-in store, as a shutdown uses them. No function yields. */
+interface Sessions {
+	/** See `DriverParts.hurry`. */
+	readonly hurry: () => void;
+	/** Ends every session, which starts the game's handlers for that. */
+	readonly end: () => void;
+	/** Returns the open sessions of a `DataDriver`. A drop-in has none, since its original ends them at once. */
+	readonly list?: () => ReadonlyArray<ClosingSession>;
+}
+
 /** A driver of the server. */
 interface Entry {
 	/** The store's name and scope. Undefined if no other driver can reach the same records. */
 	readonly place?: string;
 	readonly closeBy: CloseBy;
-	/** The profiles of its players. */
-	readonly playing: () => ReadonlyArray<Playing>;
+	readonly sessions?: Sessions;
 }
 
 /** Roblox says "BindToClose failed because the model is already being closed." The others allow for a rewording. */
@@ -43,19 +58,28 @@ export class ServerState {
 	private readonly closingHandlers = new Array<() => void>();
 	private kernel?: Kernel;
 	private bound = false;
-	/** Set at shutdown: when the drivers must have closed, on the platform's clock. */
-	private deadline?: number;
+	/**
+	 * The drivers stay open during `grace`, the first part of a shutdown. `deadline` is when they must have closed, on
+	 * the platform's clock.
+	 */
+	private phase: { readonly kind: "running" | "grace" } | { readonly kind: "closing"; readonly deadline: number } = {
+		kind: "running",
+	};
 
 	public constructor(private readonly platform: Platform) {
 		this.jobId = platform.jobId !== "" ? platform.jobId : platform.http.GenerateGUID(false);
 	}
 
-	/** Registers a driver. Returns false if its store already has one. During shutdown, closes it immediately. */
-	public enter(place: string | undefined, closeBy: CloseBy, playing: Entry["playing"] = () => []): boolean {
+	/** Registers a driver. Returns false if its store already has one. If the others have begun to close, closes it too. */
+	public enter(place: string | undefined, closeBy: CloseBy, sessions?: Sessions): boolean {
 		if (place !== undefined && this.drivers.some((other) => other.place === place)) return false;
-		this.drivers = [...this.drivers, { place, closeBy, playing }];
-		const { deadline } = this;
-		if (deadline !== undefined) this.platform.task.spawn(() => closeBy(deadline));
+		this.drivers = [...this.drivers, { place, closeBy, sessions }];
+		const { phase } = this;
+		if (phase.kind === "grace") sessions?.hurry();
+		if (phase.kind === "closing") {
+			sessions?.end();
+			this.platform.task.spawn(() => closeBy(phase.deadline));
+		}
 		return true;
 	}
 
@@ -73,7 +97,14 @@ export class ServerState {
 
 	/** Whether the server is closing: every driver is closed, or about to be. */
 	public isClosing(): boolean {
-		return this.deadline !== undefined;
+		return this.phase.kind !== "running";
+	}
+
+	/** Returns the sessions of all `DataDriver`s. Does not yield. */
+	public sessions(): ReadonlyArray<ClosingSession> {
+		const all = new Array<ClosingSession>();
+		for (const { sessions } of this.drivers) for (const session of sessions?.list?.() ?? []) all.push(session);
+		return all;
 	}
 
 	/** The kernel that drivers of this server share when the game brings none. */
@@ -96,7 +127,7 @@ export class ServerState {
 	}
 
 	private bind(): void {
-		const [isHeard, why] = pcall(() => this.platform.bindToClose(() => this.closeAll()));
+		const [isHeard, why] = pcall(() => this.platform.bindToClose(() => this.closeAll(true)));
 		if (isHeard) return;
 		const text = tostring(why);
 		if (mentions(text, CLOSING)) {
@@ -105,9 +136,9 @@ export class ServerState {
 				this.platform,
 				"created_at_shutdown",
 				"Baton: a driver was first used while this server was shutting down, so it loads " +
-					`no profiles. Create drivers when the server starts. Cause: ${why}`,
+					`no profiles. Attach it, or open its profiles, before the shutdown. Cause: ${why}`,
 			);
-			this.closeAll();
+			this.closeAll(false);
 		} else if (!mentions(text, NO_SERVER)) {
 			logWarning(
 				this.platform,
@@ -118,27 +149,37 @@ export class ServerState {
 		}
 	}
 
-	private closeAll(): void {
-		const began = this.platform.clock();
-		const deadline = began + SHUTDOWN.drivers;
-		this.deadline = deadline;
+	/** Closes all drivers (rules 7.4 and 7.5). `isAwaited` means that Roblox waits for this thread. Yields. */
+	private closeAll(isAwaited: boolean): void {
+		const { platform } = this;
+		const began = platform.clock();
+		const runInTime = (jobs: ReadonlyArray<() => void>): boolean =>
+			runAll(platform, jobs, began + SHUTDOWN.server - platform.clock());
+		this.phase = { kind: "grace" };
 		for (const handler of this.closingHandlers) handler();
-		// Keep all stores open while players leave, or only half of a transfer to a lockless profile might be saved.
-		const playing = new Array<Playing>();
-		for (const driver of this.drivers) for (const profile of driver.playing()) playing.push(profile);
-		awaitLeaving(this.platform, playing);
+		for (const { sessions } of this.drivers) sessions?.hurry();
+		if (isAwaited && this.drivers.some(({ sessions }) => sessions?.list !== undefined)) {
+			const playing = this.sessions().filter(({ profile }) => profile.active && profile.player !== undefined);
+			awaitGracePeriod(
+				platform,
+				playing.map(({ profile }) => profile),
+			);
+		}
+		// End all sessions first, since the game's handlers may still send, or edit a lockless profile of any driver.
+		for (const { sessions } of this.drivers) sessions?.end();
+		const deadline = began + SHUTDOWN.drivers;
+		this.phase = { kind: "closing", deadline };
 		let closed = 0;
 		const { drivers } = this;
-		runAll(
-			this.platform,
+		runInTime(
 			drivers.map(({ closeBy }) => () => {
 				if (closeBy(deadline)) closed += 1;
 			}),
-			began + SHUTDOWN.server - this.platform.clock(),
 		);
 		// The heartbeat protects writes in flight, so remove it last. If any write is unanswered, let it expire
-		// instead.
-		for (const handoff of this.handoffs) handoff.close(!this.mayLand && closed === drivers.size());
+		// instead. A sweep removes whatever is left when the time is up.
+		const nothingCanLand = !this.mayLand && closed === drivers.size();
+		runInTime(this.handoffs.map((handoff) => () => handoff.close(nothingCanLand)));
 	}
 }
 

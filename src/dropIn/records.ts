@@ -4,6 +4,7 @@ import {
 	earlierChangesOf,
 	err,
 	followOutside,
+	gameCallsOf,
 	GlobalUpdate,
 	GlobalUpdates,
 	hasCommit,
@@ -14,6 +15,7 @@ import {
 	POST_ID_LENGTH,
 	RawRecord,
 	recordOf,
+	refuseLateSend,
 	Result,
 	retried,
 	Rewritten,
@@ -79,12 +81,18 @@ export class Records {
 	 */
 	public post(key: string, change: (updates: GlobalUpdates) => GlobalUpdates): GlobalUpdates | undefined {
 		const cure = "Send afterwards, or directly in the function of TradeAsync";
-		return followOutside(this.driver.library.platform, "A message", cure, () => this.postNow(key, change));
+		const { platform } = this.driver.library;
+		return followOutside(platform, "A message", cure, () =>
+			gameCallsOf(platform).track(() => this.postNow(key, change)),
+		);
 	}
 
 	private postNow(key: string, change: (updates: GlobalUpdates) => GlobalUpdates): GlobalUpdates | undefined {
 		const { library, core } = this.driver;
-		if (library.isClosing) return undefined;
+		if (this.driver.isClosed) {
+			refuseLateSend(library.platform, this.driver.id.name, key);
+			return undefined;
+		}
 		// Tag the write with an id, so that a retry can tell whether a failed try was applied.
 		const id = library.platform.http.GenerateGUID(false).sub(1, POST_ID_LENGTH);
 		const hasLanded = ({ CKPosted }: RawRecord): boolean => CKPosted?.includes(id) === true;

@@ -247,7 +247,8 @@ export class Session implements Scanned {
 		this.phase = "parting";
 		this.fill();
 		this.expectWriter("end");
-		this.host.beforeLastSave(reason);
+		// Beside a `DataDriver`, sessions outlast the start of a shutdown. ProfileStore would have ended this one then.
+		this.host.beforeLastSave(this.context.library.isClosing && reason === "Manual" ? "Shutdown" : reason);
 		this.phase = "ended";
 		this.host.onEnded();
 		const endedAt = clock();

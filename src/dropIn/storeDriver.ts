@@ -35,6 +35,8 @@ export class StoreDriver {
 	public readonly hearLeavesFirst: () => void;
 	/** The sessions by key, from their load until their release is stored. */
 	public readonly sessions = new Map<string, Session>();
+	/** True once a shutdown has ended the sessions. Beside a `DataDriver`, that is later than `library.isClosing`. */
+	public isClosed = false;
 
 	/** Throws if the name or scope is invalid, or a `DataDriver` has the store. Does not yield. */
 	public constructor(
@@ -61,7 +63,13 @@ export class StoreDriver {
 			onUpdated: (key, answer) => this.watches.note(key, answer),
 			onFailed: (key, text) => library.fail(text, name, key),
 			onUnfinished: (key) => this.sessions.get(key)?.abandon(),
-			beforeClose: () => this.finishSessions(),
+			endSessions: () => {
+				this.isClosed = true;
+				for (const session of this.sortedSessions()) session.finish("Shutdown");
+			},
+			beforeClose: () => {
+				for (const session of this.sortedSessions()) session.awaitReleasing();
+			},
 			afterClose: (deadline) => library.awaitWrites(deadline),
 		});
 		tableWatchOf(library.platform).watch = (extras, listed, decider) =>
@@ -69,7 +77,6 @@ export class StoreDriver {
 		this.applyConstants();
 		library.onChanged.connect(() => this.applyConstants());
 		this.core.onNudge.connect((key) => this.sessions.get(key)?.fetchMessages());
-		this.core.start();
 	}
 
 	/** Throws if the key is invalid. The error points to the game's line that called the store's method. */
@@ -92,11 +99,5 @@ export class StoreDriver {
 	 */
 	private sortedSessions(): ReadonlyArray<Session> {
 		return [...this.sessions].sort(([a], [b]) => a < b).map(([, session]) => session);
-	}
-
-	private finishSessions(): void {
-		const sessions = this.sortedSessions();
-		for (const session of sessions) session.finish("Shutdown");
-		for (const session of sessions) session.awaitReleasing();
 	}
 }

@@ -86,7 +86,7 @@ class OpenEscrow implements Escrow<object, unknown, defined> {
 		const named = shared.keys.ofOpened(key);
 		if (!named.success) return named;
 		const { name: store } = shared.context.store;
-		if (shared.context.isClosing)
+		if (shared.context.isClosed)
 			return err(
 				new BatonError("profile_closed", `Baton: driver "${store}" is closing, so it opens no more records`, {
 					store,

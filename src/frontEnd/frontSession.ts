@@ -122,7 +122,7 @@ export class FrontSession {
 		const { session } = this;
 		if (session.hasEnded()) return;
 		if (late !== undefined && session.profile.active) session.writes.finalScan.plan(late, true);
-		this.commits().context.store.platform.task.spawn(() => session.profile.release());
+		this.commits().context.store.platform.task.spawn(() => session.releaseForDriver());
 	}
 
 	/** Retries a failed release immediately. */

@@ -4,6 +4,7 @@ import { VALUE_BYTES } from "../backend/limits";
 import { Waiting } from "../backend/timeouts";
 import { DriverParts } from "../driver/driverParts";
 import { readOptions } from "../driver/options";
+import { OpenRequest } from "../driver/profileOpener";
 import { serverState } from "../driver/serverState";
 import { SharingLink } from "../driver/sharingLink";
 import { BatonError } from "../errors";
@@ -15,6 +16,7 @@ import { Outcome } from "../record/shape";
 import { KeyMemory } from "../recovery/request";
 import { readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
+import { Session } from "../session/session";
 import { SharedRecord, SharingTimes, TIMES } from "../sharing/format";
 import { RawRecord, recordOf, withFields, withWholeLists } from "../sharing/rawRecord";
 import { Operation } from "../util/operation";
@@ -43,7 +45,9 @@ export interface FrontStoreOptions extends Required<DataStoreHooks> {
 	readonly templateOf: (key: string) => object | undefined;
 	/** Called when a commit of this key's session could not finish, so the session must end. Must not yield. */
 	readonly onUnfinished: (key: string) => void;
-	/** Called at shutdown before the store closes, so that sessions can submit their last changes. May yield. */
+	/** Called at shutdown to end all sessions for the game. Must not yield. */
+	readonly endSessions: () => void;
+	/** Called after that, before the store closes, so that sessions can submit their last changes. May yield. */
 	readonly beforeClose: () => void;
 	/** Called at shutdown after the store has closed. May yield until `deadline` on the platform's clock. */
 	readonly afterClose: (deadline: number) => void;
@@ -153,34 +157,18 @@ export class FrontStore {
 		this.times = this.sharing.times;
 		this.onNudge = this.sharing.onNudge;
 		const { place } = context.store;
-		if (!server.enter(isLocal ? undefined : place, (deadline) => this.closeBy(deadline))) {
+		const sessions = { hurry: () => this.parts.hurry(), end: options.endSessions };
+		if (!server.enter(isLocal ? undefined : place, (deadline) => this.closeBy(deadline), sessions)) {
 			error(
 				`Baton: this server already uses the store "${place}" through another API; use only ` +
 					"one of DataDriver, ProfileStore and ProfileService for each store",
 				0,
 			);
 		}
-		if (!isLocal) this.parts.messages.start();
-	}
-
-	/** Starts heartbeats, the log and autosaves, unless the store is local or the server is closing. Does not yield. */
-	public start(): void {
-		const { platform, parts } = this;
-		const server = serverState(platform);
-		if (this.options.isLocal || server.isClosing()) return;
-		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
-		// destroyed.
-		platform.task.spawn(() => {
-			const { scheduler } = server.sharedKernel();
-			parts.link.enter();
-			parts.runOn(scheduler);
-			parts.link.start(scheduler);
-			const { tails } = parts.context;
-			if (tails === undefined) return;
-			if (tails.scanned.isEmpty())
-				tails.onCollect.connect(() => collectsOf(platform).fire(tails.hasUnscannedAhead()));
-			tails.scanned.add(parts.context.store.place);
-		});
+		if (isLocal) return;
+		this.parts.messages.start();
+		this.parts.link.enter();
+		this.parts.runOn(server.sharedKernel().scheduler);
 	}
 
 	/**
@@ -188,9 +176,8 @@ export class FrontStore {
 	 * session of the key must have ended. Yields. Returns the same errors as `driver.load`.
 	 */
 	public load(key: string, waitsForLock: boolean, isWanted: () => boolean): Result<FrontSession> {
-		const { opener, context } = this.parts;
-		const opened = opener.open({ key, waitsForLock, localSeconds: this.options.lockWaitSeconds, isWanted });
-		return opened.success ? ok(new FrontSession(opened.value, context.gate)) : opened;
+		const opened = this.open({ key, waitsForLock, localSeconds: this.options.lockWaitSeconds, isWanted });
+		return opened.success ? ok(new FrontSession(opened.value, this.parts.context.gate)) : opened;
 	}
 
 	/** Returns true while a failed load is still trying to release a lock that it may have taken. Does not yield. */
@@ -208,9 +195,9 @@ export class FrontStore {
 	 * Yields. Returns true on success.
 	 */
 	public settle(key: string): boolean {
-		const opened = this.parts.opener.open({ key, waitsForLock: true, localSeconds: 0, isWanted: () => true });
+		const opened = this.open({ key, waitsForLock: true, localSeconds: 0, isWanted: () => true, isInternal: true });
 		if (!opened.success) this.warnOfLoad(key, opened.error);
-		return opened.success && opened.value.profile.release().success;
+		return opened.success && opened.value.releaseForDriver().success;
 	}
 
 	/**
@@ -314,6 +301,19 @@ export class FrontStore {
 		const { observer, store } = this.parts.context;
 		if (Lock?.Presence === undefined) return ok(undefined);
 		return internalsOf(observer!).peers.erase(Lock.JobId, { driver: store.place, key, token: Lock.Token });
+	}
+
+	/** Loads a key. The first load starts heartbeats and the log, so that a game on mocks alone makes no requests. */
+	private open(request: OpenRequest): Result<Session<object>> {
+		const { platform, parts } = this;
+		parts.link.start();
+		const { tails, store } = parts.context;
+		if (tails !== undefined) {
+			if (tails.scanned.isEmpty())
+				tails.onCollect.connect(() => collectsOf(platform).fire(tails.hasUnscannedAhead()));
+			tails.scanned.add(store.place);
+		}
+		return parts.opener.open(request);
 	}
 
 	private closeBy(deadline: number): boolean {

@@ -12,6 +12,7 @@ export { escapeNumber, escapeOdd, escapeText, GAP, readsAsMarker, unescapeOdd } 
 export { reportEarlyReturn } from "../data/slips";
 export { BatonError, ErrorType, signed } from "../errors";
 export { Carrier, carriersOf, Post } from "../message/carrier";
+export { refuseLateSend } from "../message/lateSend";
 export { Binding, Envelope } from "../message/messenger";
 export { KeyInfo, Platform, Store, TransformReturn, VersionInfo, VersionPages } from "../platform/platform";
 export { gameDataIn, OpenRequests, requestsIn, withRequests } from "../record/openRequests";
@@ -48,6 +49,7 @@ export { addReachable, Checkpoint } from "../util/checkpoint";
 export { followOutside, runOutside, stayOutside } from "../util/deciding";
 export { errorText } from "../util/errorText";
 export { currentRun, findRun, FunctionRun, Role, runFunction, running } from "../util/functionRun";
+export { gameCallsOf } from "../util/gameCalls";
 export { gameLine, noteCallSite } from "../util/gameLine";
 export { Ran, valueOf } from "../util/noYield";
 export { Operation, retried } from "../util/operation";

@@ -19,7 +19,7 @@ const sharedHandoffs = perPlatform(() => new Map<string, Handoff>());
 
 /**
  * Hands session locks over between servers. It sends and receives release requests, and writes this server's heartbeat
- * and log. Attached drivers share one instance, so most games never use this class.
+ * and log. Drivers share one instance, so most games never use this class.
  *
  * Messages between servers only shorten waits. The stored record alone decides who holds a lock (invariant I15).
  */
@@ -29,7 +29,7 @@ export class Handoff {
 	/** Seconds after which a heartbeat expires. */
 	public static readonly presenceTtlSeconds = HEARTBEAT.lifetime;
 
-	/** Returns the instance that a server's attached drivers share. Does not yield. */
+	/** Returns the instance that a server's drivers share. Does not yield. */
 	public static shared(platform: Platform, jobId: string): Handoff {
 		checkColon(this, Handoff);
 		const handoffs = sharedHandoffs(platform);
@@ -49,11 +49,11 @@ export class Handoff {
 	public readonly tails: ReleasedTails;
 	/** @deprecated Use `driver.peek` to read a profile with its unsaved changes. */
 	public readonly peers: ReleasedPeers;
-	/** @deprecated Attached drivers sweep automatically. */
+	/** @deprecated Drivers sweep automatically. */
 	public readonly sweep: ReleasedSweep;
 	/** @deprecated Use {@link request}. */
 	public readonly requestBox: ReleasedRequestBox;
-	/** @deprecated Attached drivers sweep automatically. */
+	/** @deprecated Drivers sweep automatically. */
 	public readonly finishers: ReleasedSweep["finishers"];
 	/** True while the first heartbeat is in flight. */
 	public isStarting = false;

@@ -15,6 +15,8 @@ export class Heartbeat {
 	public onStarting?: (isStarting: boolean) => void;
 	private readonly first: Waiter<true>;
 	private job?: Job;
+	/** The scheduler from {@link startByDefault}, until a call of {@link start} confirms or replaces it. */
+	private defaultScheduler?: SchedulerLike;
 	private isStopped = false;
 
 	public constructor(
@@ -26,11 +28,21 @@ export class Heartbeat {
 	}
 
 	public start(scheduler: SchedulerLike, priority: JobPriority): void {
-		if (this.job !== undefined || this.isStopped) return;
-		this.onStarting?.(true);
+		const moves = this.defaultScheduler !== undefined && this.defaultScheduler !== scheduler;
+		this.defaultScheduler = undefined;
+		if ((this.job !== undefined && !moves) || this.isStopped) return;
+		if (!moves) this.onStarting?.(true);
+		this.job?.cancel();
 		const name = "Baton presence";
 		this.job = scheduler.schedule({ name, periodSeconds: HEARTBEAT.period, priority }, () => this.beat());
 		this.platform.task.spawn(() => this.beat());
+	}
+
+	/** Starts the heartbeat for a load. A later {@link start} moves it to the scheduler of the game's own kernel. */
+	public startByDefault(scheduler: SchedulerLike): void {
+		if (this.job !== undefined) return;
+		this.start(scheduler, "Background");
+		this.defaultScheduler = scheduler;
 	}
 
 	public awaitFirst(seconds: number): void {

@@ -6,6 +6,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { Err, err, Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { runOutside } from "../util/deciding";
+import { gameCallsOf } from "../util/gameCalls";
 import { gameLine, standingFor } from "../util/gameLine";
 import { Signal } from "../util/signal";
 import { PinningSignal } from "./handleSet";
@@ -99,7 +100,8 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		const { shared } = this;
 		if (this.active) shared.handles.unclosed -= 1;
 		this.active = false;
-		if (!shared.active || shared.handles.unclosed === 0) return shared.close();
+		if (!shared.active || shared.handles.unclosed === 0)
+			return gameCallsOf(shared.context.store.platform).track(() => shared.close());
 		// Other handles keep the profile open, so only flush the queued updates.
 		shared.handles.all.delete(this);
 		return shared.save();

@@ -52,13 +52,21 @@ export class LocklessProfiles<T extends object> {
 		return new BatonError("already_loaded", message, { store, key });
 	}
 
+	/** Shortens every profile's retry delays, for a shutdown. Does not yield. */
+	public hurry(): void {
+		for (const profile of this.all) profile.hurry();
+	}
+
+	/** Starts to save every profile's queued updates. Does not yield. */
+	public flush(): void {
+		for (const { queue } of this.all) queue.keepUp();
+	}
+
 	/** Begins to close every profile. Does not yield. */
 	public startClosing(): void {
 		this.autosave.stop();
-		for (const profile of this.all) {
-			this.context.store.platform.task.spawn(() => profile.close());
-			profile.hurry();
-		}
+		for (const profile of this.all) this.context.store.platform.task.spawn(() => profile.close());
+		this.hurry();
 	}
 
 	/** Stops waiting for the profiles' transactions at shutdown. Does not yield. */

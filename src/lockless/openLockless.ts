@@ -14,6 +14,7 @@ import { discardedBeforeSave } from "../session/profileErrors";
 import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
 import { saveOutside } from "../util/deciding";
+import { gameCallsOf } from "../util/gameCalls";
 import { noteCallSite } from "../util/gameLine";
 import { isUndoable } from "../util/noYield";
 import { Operation, retried } from "../util/operation";
@@ -102,11 +103,12 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		this.refuseWhileDeciding("profile.save");
 		const { platform, name } = this.context.store;
 		const [isInDraft, queued] = [this.isUpdating, this.countQueued()];
-		if (!isInDraft && !this.isDirty() && this.held.isEmpty()) return this.saveNow();
+		const save = (): Result<undefined> => gameCallsOf(platform).track(() => this.saveNow());
+		if (!isInDraft && !this.isDirty() && this.held.isEmpty()) return save();
 		return saveOutside(platform, (hasFailed) =>
 			hasFailed && (isInDraft || this.countQueued() < queued)
 				? err(discardedBeforeSave({ store: name, key: this.key }))
-				: this.saveNow(),
+				: save(),
 		);
 	}
 

@@ -11,6 +11,7 @@ import { withinSeconds } from "../util/timeLimit";
 import { HANDOFF } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { BoundWatch, isWaiting } from "./boundWatch";
+import { refuseLateSend } from "./lateSend";
 import { Outbox, Sent, Step } from "./outbox";
 
 /** What messages need of a driver's other parts. */
@@ -93,13 +94,8 @@ export class Messenger<T extends object> {
 		id: string | undefined,
 		waitSeconds: number,
 	): Result<"applied" | "queued"> {
-		const { store, isClosing } = this.context;
-		if (isClosing) {
-			const message =
-				`Baton: a message to "${key}" was not sent: driver ` +
-				`"${store.name}" is closing. Send it from another server`;
-			return err(new BatonError("profile_closed", message, { store: store.name, key }));
-		}
+		const { store, isClosed } = this.context;
+		if (isClosed) return err(refuseLateSend(store.platform, store.name, key));
 		const write = (sentAt: number) => ({ Id: this.idOf(sentAt, id), Name: name, Value: value });
 		const sent = this.outbox.send(key, write, userId);
 		return sent.success ? ok(this.follow(key, sent.value, waitSeconds)) : sent;

@@ -2,6 +2,7 @@ import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { followOutside } from "../util/deciding";
+import { gameCallsOf } from "../util/gameCalls";
 import { inOwnThread } from "../util/ownThread";
 import { checkOptions, isNumber, Rules, textUpTo } from "../util/options";
 import { Message, SendOptions } from "./message";
@@ -31,8 +32,9 @@ export class OpenMessage<M> implements Message<M> {
 		if (!envelope.success) return envelope;
 		const { platform } = this.messenger.context.store;
 		const { id, waitSeconds = 0 } = options;
+		const send = (): Result<"applied" | "queued"> => this.messenger.send(envelope.value, id, waitSeconds);
 		return followOutside(platform, "message.send", "Send afterwards, or with ctx.send in a transaction", () =>
-			inOwnThread(platform, () => this.messenger.send(envelope.value, id, waitSeconds)),
+			gameCallsOf(platform).track(() => inOwnThread(platform, send)),
 		);
 	}
 }

@@ -28,6 +28,11 @@ export interface Platform extends MayLack<OptionalMembers> {
 	readonly bindToClose: (callback: () => void) => void;
 	/** Writes to the server's output as a warning. */
 	readonly warn: (message: string) => void;
+	/** `ServerStorage`, whose attributes all copies of Baton on a server share, even under an Actor. */
+	readonly attributes?: {
+		GetAttribute(name: string): unknown;
+		SetAttribute(name: string, value: number | undefined): void;
+	};
 }
 
 /**

@@ -53,6 +53,7 @@ export function robloxPlatform(): Platform {
 		random: () => generator.NextNumber(),
 		bindToClose: (callback) => game.BindToClose(callback),
 		restartScheduled: game.ServerRestartScheduled,
+		attributes: ServerStorage,
 		warn: (message) => warn(message),
 	};
 	server = platform;

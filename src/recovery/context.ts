@@ -56,8 +56,10 @@ export interface ResolverContext<T extends object> extends RecordContext<T> {
 	readonly handoff?: Handoff;
 	/** Reads other servers' heartbeats and logs, even while handoff is off. Undefined in the admin CLI. */
 	readonly observer?: Handoff;
-	/** True while the driver is closing, which shortens waits for other servers. */
+	/** True from the start of a shutdown or `driver.close`, which shortens waits for other servers. */
 	readonly isClosing: boolean;
+	/** True once the driver refuses loads and sends. In a shutdown, that is after the grace period (rule 7.4). */
+	readonly isClosed: boolean;
 	/**
 	 * True if the game set `tails: false`. Baton then avoids formats that version 0.1 cannot read, in case such servers
 	 * are running.

@@ -12,6 +12,8 @@ export class Slot<T extends object> {
 	public readonly changes: Changes;
 	/** The running load. Its `wake` ends the pause before the next try, for example when the lock's holder replies. */
 	public load?: Operation;
+	/** Called once, when the key becomes free. Must not yield. */
+	public onFreed?: () => void;
 
 	public constructor(
 		platform: Pick<Platform, "task" | "clock">,
@@ -53,6 +55,7 @@ export class KeySlots<T extends object> {
 		if (this.slots.get(key) !== slot) return;
 		this.slots.delete(key);
 		this.order.remove(this.order.indexOf(slot));
+		slot.onFreed?.();
 		slot.changes.tell();
 		this.freed.tell();
 	}

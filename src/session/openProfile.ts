@@ -6,6 +6,7 @@ import { Err, err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { runOutside, saveOutside } from "../util/deciding";
 import { hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
+import { gameCallsOf } from "../util/gameCalls";
 import { isUndoable, noYield, opened, Ran, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
 import { deliverPending, events } from "../util/pendingEvents";
@@ -204,18 +205,25 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		checkColon(this, OpenProfile);
 		const { session } = this;
 		this.refuseWhileDeciding("profile.save");
+		const { platform } = session.context.store;
+		const save = (): Result<undefined> => gameCallsOf(platform).track(() => session.save());
 		const { data } = this.shown;
 		const isInDraft = this.draft !== false && this.draft.hasChanges();
-		if (!isInDraft && this.staged() === undefined && !session.commits.hasUnsaved()) return session.save();
-		return saveOutside(session.context.store.platform, (hasFailed) =>
+		if (!isInDraft && this.staged() === undefined && !session.commits.hasUnsaved()) return save();
+		return saveOutside(platform, (hasFailed) =>
 			hasFailed && (isInDraft || !sameData(data, this.shown.data))
 				? err(discardedBeforeSave(session.name))
-				: session.save(),
+				: save(),
 		);
 	}
 
 	public release(): Result<undefined> {
 		checkColon(this, OpenProfile);
+		return gameCallsOf(this.session.context.store.platform).track(() => this.releaseUntracked());
+	}
+
+	/** Implements `release` and `Session.releaseForDriver`. Yields. */
+	public releaseUntracked(): Result<undefined> {
 		// Called from an `onReleasing` handler. Yielding would keep the rest of that handler's changes out of the last
 		// save.
 		if (this.session.state.kind === "parting") return ok(undefined);
@@ -407,6 +415,10 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		// Run the watchers first. They update leaderstats, which the game's handlers may read.
 		for (const watcher of this.watchers) watcher();
 		this.onChanged.deliver();
+	}
+
+	public hasReleasingHandlers(): boolean {
+		return !this.releasingHandlers.isEmpty();
 	}
 
 	public runReleasingHandlers(): void {

@@ -2,6 +2,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { GatedData } from "../record/dataGate";
 import { StoredMessage, StoredMeta } from "../record/types";
+import { Result } from "../result";
 import { Changes } from "../util/changes";
 import { ReacquireHooks } from "./adoption";
 import { HeldLock } from "./writeSequence";
@@ -52,6 +53,10 @@ export interface Session<T extends object> {
 	adopt(seconds: number): boolean;
 	/** Starts the release, or schedules it for the end of the running commit. Further calls do nothing. */
 	leave(): void;
+	/** Like `profile.release`, but does not count as the game's call, for which a shutdown would wait. Yields. */
+	releaseForDriver(): Result<undefined>;
+	/** Returns true if the session's release, and with it the game's `onReleasing` handlers, waits for a commit. */
+	hasDelayedHandlers(): boolean;
 	/** Stops waiting for the session's commit, because the server is about to shut down. */
 	cut(): void;
 	/** Returns the error that an edit would fail with now, if any. */

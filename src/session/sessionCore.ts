@@ -128,6 +128,14 @@ export class SessionCore<T extends object>
 		return isUnsure ? err(state.why) : ok(undefined);
 	}
 
+	public releaseForDriver(): Result<undefined> {
+		return this.profile.releaseUntracked();
+	}
+
+	public hasDelayedHandlers(): boolean {
+		return this.state.kind === "reserved" && this.state.leaveAsked && this.profile.hasReleasingHandlers();
+	}
+
 	public reacquire(): Result<undefined> {
 		return this.adoption.reacquire();
 	}

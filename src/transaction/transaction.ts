@@ -3,6 +3,7 @@ import { OpenProfile } from "../session/openProfile";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { err, Result } from "../result";
 import { followOutside } from "../util/deciding";
+import { gameCallsOf } from "../util/gameCalls";
 import { noteCallSite } from "../util/gameLine";
 import { cooldownsOf, firstClosed, NESTED_CURE } from "./whileReserved";
 import { TransactionContext, TransactionProfile } from "./context";
@@ -58,7 +59,8 @@ export function transaction(
 		const began = platform.clock();
 		const problem = firstClosed(participants) ?? request.reserve();
 		if (problem === undefined) txQueue(platform).add(request);
-		const result = problem === undefined ? request.reply.wait()!() : err(problem);
+		const result =
+			problem === undefined ? gameCallsOf(platform).track(() => request.reply.wait()!)() : err(problem);
 		participants[0].context.metric("transaction.seconds", platform.clock() - began, {
 			outcome: outcomeTag(result),
 		});

@@ -5,6 +5,7 @@ import { backlogOf } from "../session/backlog";
 import { Cooldown } from "../session/cooldown";
 import { Decider, Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
+import { gameCallsOf } from "../util/gameCalls";
 import { valueOf } from "../util/noYield";
 import { inOwnThread } from "../util/ownThread";
 
@@ -67,7 +68,7 @@ export function whileReserved<P extends Reservable, R>(
 	const problem = reserveAll(profiles, busy);
 	if (problem !== undefined) return err(problem);
 	return inOwnThread(platform, () => {
-		const [isOk, result] = pcall(body);
+		const [isOk, result] = pcall(() => gameCallsOf(platform).track(body));
 		for (const profile of profiles) profile.unreserve();
 		return isOk ? result : error(result, 0);
 	});

@@ -262,26 +262,31 @@ export const FLUSH = {
 	recent: 300,
 };
 
-const [DRIVERS, RELEASE] = [28, 8];
+const [DRIVERS, COMMITS] = [27.95, 20];
 
 /** Server shutdown, for which Roblox allows 30 s. */
 export const SHUTDOWN = {
-	/** The deadline for closing each driver. The remaining time is for responses to the last requests. */
+	/** The deadline for closing each driver. */
 	drivers: DRIVERS,
-	/** The server waits slightly longer than `drivers`, so that each driver can report what it could not save. */
-	server: DRIVERS + 1,
-	/** How long a shutdown first waits for the remaining players to leave. */
+	/**
+	 * The deadline for everything, including the removal of the heartbeat and the log. It is a frame after `drivers`,
+	 * so that each driver can report what it could not save, and a frame before the promised 28 s.
+	 */
+	server: DRIVERS + 0.02,
+	/** The longest that the drivers stay open for the game's own shutdown code (rule 7.4). */
+	grace: 10,
+	/** How much of that time a shutdown waits for the remaining players to leave. */
 	leavers: 3,
 	/**
 	 * A driver stops waiting for commits this long before its deadline, to leave time for a release and three retries
 	 * (rule 7.1).
 	 */
-	release: RELEASE,
+	release: DRIVERS - COMMITS,
 	/**
 	 * The time that a shutdown leaves for commits, and so the longest that other requests are held back for them
 	 * (rule E13).
 	 */
-	commits: DRIVERS - RELEASE,
+	commits: COMMITS,
 	/** How long a shutdown waits for escrow requests. The players' next servers settle the rest. */
 	escrows: 10,
 	/** The longest delay between retries during a shutdown. */

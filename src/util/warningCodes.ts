@@ -247,9 +247,15 @@ const SESSIONS = {
 	shutdown_unsaved: "error",
 	/**
 	 * A driver was first used during shutdown, so its loads return `profile_closed`.
-	 * @fix Create drivers when the server starts.
+	 * @fix Attach the driver, or open its profiles, before the shutdown.
 	 */
 	created_at_shutdown: "warning",
+	/**
+	 * Two copies of Baton on one server open the same profiles. They compete for the session locks like two servers, so
+	 * players are kicked or loads fail. Each Actor that requires your data module gets its own copy.
+	 * @fix Attach and load in one script outside any Actor. Other copies can send messages and peek.
+	 */
+	second_copy: "error",
 	/**
 	 * Roblox rejected `BindToClose`, as it may in a Luau execution task, so the end of this server counts as a crash.
 	 * The same holds in Studio's command bar, without this warning.
@@ -427,6 +433,11 @@ const MESSAGES = {
 	 * `TradeAsync`.
 	 */
 	messages_unsent: "error",
+	/**
+	 * A message was refused, because the game sent it after `driver.close()` or too late in a shutdown.
+	 * @fix Send at the start of [`BindToClose`](sessions.md#shutdown), and stop when a call fails.
+	 */
+	send_after_close: "error",
 } as const;
 
 /** Lockless profiles */

@@ -1,9 +1,12 @@
+import { ServerState } from "../../src/driver/serverState";
+import { Messenger } from "../../src/message/messenger";
+import { GameCalls } from "../../src/util/gameCalls";
 import { StoredMeta, StoredRecord } from "../../src/record/types";
 import { drivers } from "./game";
 import { RuleMutant } from "./mutant";
-import { changeTransforms, isRecord, onStores, replace, writesRecord } from "./seam";
+import { changeTransforms, classOf, isRecord, onStores, replace, writesRecord } from "./seam";
 
-/** Rules 7.1 to 7.3: leaving. */
+/** Rules 7.1 to 7.5: leaving. */
 export const leaving: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a release drops the trade or transaction that is on the record",
@@ -45,5 +48,41 @@ export const leaving: ReadonlyArray<RuleMutant> = [
 				return $tuple({ ...wanted, Meta: meta }, userIds, metadata);
 			});
 		}),
+	},
+	{
+		name: "a shutdown closes the drivers while the game waits for a call",
+		rules: ["7.4"],
+		breaks: (load) =>
+			replace(classOf<GameCalls>(load, "src/util/gameCalls", "GameCalls"), "idleSeconds", () => () => 1),
+	},
+	{
+		name: "a closed driver still sends",
+		rules: ["7.4"],
+		breaks: (load) =>
+			replace(
+				classOf<Messenger<object>>(load, "src/message/messenger", "Messenger"),
+				"send",
+				(send) =>
+					(messenger, ...args) => {
+						const context = { ...messenger.context, isClosed: false };
+						return send(setmetatable({ context }, { __index: messenger as never }) as never, ...args);
+					},
+			),
+	},
+	{
+		name: "lockless keys close before the onReleasing handlers of a later driver",
+		rules: ["7.5"],
+		breaks: (load) =>
+			replace(
+				classOf<ServerState>(load, "src/driver/serverState", "ServerState"),
+				"enter",
+				(enter) => (server, place, closeBy, sessions) =>
+					enter(
+						server,
+						place,
+						closeBy,
+						sessions?.list !== undefined ? { ...sessions, end: () => {} } : sessions,
+					),
+			),
 	},
 ];

@@ -416,7 +416,7 @@ export = () => {
 		});
 
 		it("a driver that has loaded before attach moves to the kernel's scheduler and autosaves once a period", () => {
-			playWith({ attach: false }, (lobby, world) => {
+			playWith({ attach: false, driver: { tails: false } }, (lobby, world) => {
 				const profile = lobby.load("k");
 				const kernel = lobby.run(() => plainKernel(lobby.server.platform));
 				lobby.run(() => lobby.driver.attach(kernel));

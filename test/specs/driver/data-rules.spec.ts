@@ -61,7 +61,7 @@ export = () => {
 
 		it("what was filled in is saved without an update, and a record that lacks nothing is not written", () => {
 			simulate({}, (world) => {
-				const lobby = new Game<Bag>(world, { driver: { defaults: { coins: 0, gems: 3 } } });
+				const lobby = new Game<Bag>(world, { driver: { defaults: { coins: 0, gems: 3 }, tails: false } });
 				stored(world, "lacks", recordWith({ coins: 1 }));
 				stored(world, "full", recordWith({ coins: 1, gems: 1 }));
 				lobby.load("lacks");
@@ -385,6 +385,7 @@ export = () => {
 				const lobby = new Game<Bag>(world, {
 					driver: {
 						check: (value) => (value as Bag).coins < 9,
+						tails: false,
 					},
 				});
 				stored(world, "k", recordWith({ coins: 1 }));

@@ -171,9 +171,9 @@ export = () => {
 	});
 
 	describe("prior fault: one failed load made shutdown wait for ever; another library burned the whole 30 s", () => {
-		it("an empty server closes at once", () => {
+		it("an empty server closes after one poll of 0.05 s", () => {
 			play((lobby) => {
-				expect(close(lobby) < 0.1).to.equal(true);
+				expect(close(lobby) < 0.05 + 0.1).to.equal(true);
 			});
 		});
 

@@ -139,7 +139,8 @@ export = () => {
 					server.spawn(() => trade());
 					world.wait(20);
 					if (server.alive) server.crash();
-					new Lobby(world);
+					// A server starts to sweep at its first load.
+					new Lobby(world).start("c");
 					world.wait(1200);
 					for (const key of ["a", "b"])
 						same(lobby.stored(key).MetaData?.ActiveSession, undefined, `${key}'s session`);

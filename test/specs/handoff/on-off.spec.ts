@@ -17,7 +17,10 @@ const OFF: ReadonlyArray<{ readonly why: string; readonly options: PlayOptions }
 	{ why: "the platform has no JobId", options: { server: { jobId: "" } } },
 	{ why: "the backend is Memory", options: { driver: { backend: "Memory" } } },
 	{ why: "the server is Studio", options: { server: { isStudio: true, jobId: "studio" } } },
-	{ why: "the driver is not attached", options: { attach: false } },
+	{
+		why: "handoff is false in a driver that is not attached",
+		options: { attach: false, driver: { handoff: false } },
+	},
 	{ why: "handoff is true, and another condition fails", options: { driver: { handoff: true, jobId: "simulated" } } },
 ];
 

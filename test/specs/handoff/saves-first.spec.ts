@@ -65,7 +65,7 @@ export = () => {
 				holder.set(holder.join(8).profile, 3);
 				tool.run(() => tool.driver.peek(8, { savesFirst: true })).unwrap();
 				same(holder.coins("Player_8"), 3, "stored coins");
-				new Game(world).load();
+				new Game(world, { driver: { handoff: false } }).load();
 				const since = world.now();
 				same(peekAfterSave(tool), 0, "coins");
 				must(world.now() - since < 1, "it has waited");

@@ -66,7 +66,7 @@ export = () => {
 
 		it("I1: the session whose stale lock a flush has cleared writes nothing over it", () => {
 			simulate({}, (world) => {
-				const owner = new Hall(world);
+				const owner = new Hall(world, { handoff: false });
 				const profile = owner.server.run(() => owner.driver.load(KEY)).unwrap();
 				owner.server.run(() => profile.update(donation("lost", 100)));
 				const cut = world.faults.add({ service: "DataStore", server: owner.server, effect: "failBefore" });
@@ -199,7 +199,7 @@ export = () => {
 
 		it("one trade that a session left is recovered by its journal first", () => {
 			simulate({}, (world) => {
-				const seller = new Hall(world);
+				const seller = new Hall(world, { handoff: false });
 				const { driver } = seller;
 				const [a, b] = [KEY, "Guild_2"].map((key) => seller.server.run(() => driver.load(key)).unwrap());
 

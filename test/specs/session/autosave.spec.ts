@@ -7,6 +7,8 @@ const PERIOD = 60;
 /** Two thirds of `lockTtlSeconds`: the oldest that a lock gets. */
 const RENEW = 120;
 const COUNT = 60;
+/** A driver without the write-ahead log, which would make its autosaves less frequent. */
+const UNLOGGED = { attach: false, driver: { handoff: false } };
 
 function loadMany(world: World, lobby: Game, count: number, spacing = 0): Array<Profile<Coins>> {
 	const profiles = new Array<Profile<Coins>>();
@@ -42,7 +44,7 @@ export = () => {
 		// 22.9 s is what makes phases that count from the join fall together.
 		for (const spacing of [0, 1, 22.918]) {
 			it(`spreads ${COUNT} profiles, loaded ${spacing} s apart, over the period [long]`, () => {
-				playWith({ attach: false }, (lobby, world) => {
+				playWith(UNLOGGED, (lobby, world) => {
 					const profiles = loadMany(world, lobby, COUNT, spacing);
 					for (let round = 0; round < 3; round++) {
 						earnAll(lobby, profiles);
@@ -60,7 +62,7 @@ export = () => {
 		}
 
 		it("a profile that keeps changing is saved once a period, at its own moment of it", () => {
-			playWith({ attach: false, profile: "live" }, (lobby, world) => {
+			playWith({ ...UNLOGGED, profile: "live" }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.server.spawn(() => {
 					for (;;) {
@@ -100,7 +102,7 @@ export = () => {
 		});
 
 		it("a server that froze keeps its profiles spread", () => {
-			playWith({ attach: false }, (lobby, world) => {
+			playWith(UNLOGGED, (lobby, world) => {
 				const profiles = loadMany(world, lobby, COUNT);
 				earnAll(lobby, profiles);
 				lobby.server.pause();
@@ -120,7 +122,7 @@ export = () => {
 	describe("Autosave: a clean profile is not written except to refresh its lock's time, by two thirds of the TTL", () => {
 		for (const how of ["never changed", "changed and saved", "given the same data"] as const) {
 			it(`${how}: nothing is written for 60 s, one refresh by 120 s, then one every 120 s`, () => {
-				playWith({ attach: false }, (lobby, world) => {
+				playWith(UNLOGGED, (lobby, world) => {
 					const profile = lobby.load();
 					if (how === "changed and saved") {
 						lobby.earn(profile, 1).unwrap();
@@ -146,7 +148,7 @@ export = () => {
 		}
 
 		it("locks that were taken in one second are not renewed in one second, and none goes stale", () => {
-			playWith({ attach: false }, (lobby, world) => {
+			playWith(UNLOGGED, (lobby, world) => {
 				const profiles = loadMany(world, lobby, COUNT);
 				const since = world.now() + 1;
 				world.wait(RENEW * 4);
@@ -164,7 +166,7 @@ export = () => {
 		});
 
 		it("a refresh that takes long is sent once", () => {
-			playWith({ attach: false }, (lobby, world) => {
+			playWith(UNLOGGED, (lobby, world) => {
 				lobby.load();
 				lobby.fault({ key: KEY, effect: "delay", stage: "respond", seconds: 6 });
 				world.wait(RENEW + 15);
@@ -184,7 +186,7 @@ export = () => {
 		});
 
 		it("a refresh that fails is tried until it lands, without touching the data", () => {
-			playWith({ attach: false }, (lobby, world) => {
+			playWith(UNLOGGED, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.fault({ key: KEY, effect: "loseAnswer", count: 3 });
 				world.wait(RENEW + 10);
@@ -202,7 +204,7 @@ export = () => {
 	describe("Autosave; prior fault: one profile's failing autosave stopped the others'", () => {
 		for (const effect of ["failBefore", "hang", "loseAnswer"] as const) {
 			it(`one that is stuck (${effect}) does not hold up the others, and recovers`, () => {
-				playWith({ attach: false }, (lobby, world) => {
+				playWith(UNLOGGED, (lobby, world) => {
 					const profiles = loadMany(world, lobby, 10);
 					const fault = lobby.fault({ key: "k1", effect });
 					for (let round = 1; round <= 5; round++) {
@@ -219,7 +221,7 @@ export = () => {
 		}
 
 		it("renewals that fail do not use up the turns of the others", () => {
-			playWith({ attach: false }, (lobby, world) => {
+			playWith(UNLOGGED, (lobby, world) => {
 				loadMany(world, lobby, 10);
 				for (let i = 1; i <= 5; i++) lobby.fault({ key: `k${i}`, effect: "failBefore" });
 				world.wait(RENEW * 2 + 2);

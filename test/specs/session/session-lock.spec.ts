@@ -6,11 +6,16 @@ import { StoredRecord } from "../../../src/record/types";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { expectText, failureOf, holds, must, near, same } from "../assertions";
-import { Game, KEY, play, playWith, STORE, USER } from "../game";
+import { Game, GameOptions, KEY, play, playWith, STORE, USER } from "../game";
 import { expectOrder, watchOrder } from "./watchOrder";
 
 /** `lockTtlSeconds` + `lockSkewSeconds` as they are by default. */
 const STALE_SECONDS = 240;
+
+/** A game without handoff, whose locks end only by a release or by their age. */
+function byAge(world: World, options: GameOptions = {}): Game {
+	return new Game(world, { ...options, driver: { ...options.driver, handoff: false } });
+}
 
 /** Seconds from `since` until the key loads on `taker`, asked for every half second. */
 function secondsUntilTaken(world: World, taker: Game, since: number, key = KEY): number {
@@ -27,7 +32,7 @@ function secondsUntilTaken(world: World, taker: Game, since: number, key = KEY):
 export = () => {
 	describe("Session lock: written in the same UpdateAsync as the data", () => {
 		it("a load is one write, which makes record and lock together", () => {
-			playWith({ attach: false }, (lobby, world) => {
+			playWith({ attach: false, driver: { handoff: false } }, (lobby, world) => {
 				lobby.load();
 				same(lobby.writes({ key: KEY }), 1, "writes");
 				same(world.trace.count({ service: "DataStore" }), 1, "calls");
@@ -104,7 +109,7 @@ export = () => {
 	describe("Session lock: every later write checks the token", () => {
 		for (const write of ["save", "release", "autosave", "touch", "saveAll", "close"] as const) {
 			it(`lost lock, found by ${write}: nothing written, the profile deactivates, lock_lost names the thief`, () => {
-				playWith({ attach: false }, (lobby, world) => {
+				playWith({ attach: false, driver: { handoff: false } }, (lobby, world) => {
 					const thief = new Game(world);
 					const profile = lobby.load();
 					if (write !== "touch") lobby.earn(profile, 1).unwrap();
@@ -230,8 +235,8 @@ export = () => {
 				const steps = stepped ? ", both stepping in mid-session" : "";
 				it(`with wall clocks at ${holderSkew} s and ${takerSkew} s${steps}, a crashed server's lock goes after 240 s`, () => {
 					simulate({}, (world) => {
-						const holder = new Game(world, { server: { skew: holderSkew } });
-						const taker = new Game(world, { server: { skew: takerSkew } });
+						const holder = byAge(world, { server: { skew: holderSkew } });
+						const taker = byAge(world, { server: { skew: takerSkew } });
 						const profile = holder.load();
 						holder.earn(profile, 3).unwrap();
 						if (stepped) {
@@ -256,8 +261,8 @@ export = () => {
 
 		it("a server without store time makes one small write before it takes anything by age", () => {
 			simulate({}, (world) => {
-				const holder = new Game(world);
-				const taker = new Game(world);
+				const holder = byAge(world);
+				const taker = byAge(world);
 				holder.load();
 				holder.server.crash();
 				world.wait(STALE_SECONDS + 5);
@@ -271,8 +276,8 @@ export = () => {
 
 		it("a young lock is not taken by a server without store time, and its clock write is made once", () => {
 			simulate({}, (world) => {
-				const holder = new Game(world);
-				const taker = new Game(world, { server: { skew: 7200 } });
+				const holder = byAge(world);
+				const taker = byAge(world, { server: { skew: 7200 } });
 				holder.load();
 				for (let i = 0; i < 5; i++) same(failureOf(taker.tryLoad()).type, "profile_locked", "the error");
 				same(holder.writes({ key: clockKeyOf(taker.server.jobId) }), 1, "clock writes");
@@ -282,8 +287,8 @@ export = () => {
 
 		it("a clock write that fails takes nothing, and is made again", () => {
 			simulate({}, (world) => {
-				const holder = new Game(world);
-				const taker = new Game(world);
+				const holder = byAge(world);
+				const taker = byAge(world);
 				holder.load();
 				holder.server.crash();
 				world.wait(STALE_SECONDS + 5);
@@ -304,8 +309,8 @@ export = () => {
 		it("the TTL and skew options count", () => {
 			simulate({}, (world) => {
 				const options = { lockTtlSeconds: 20, lockSkewSeconds: 5 };
-				const holder = new Game(world, { driver: options });
-				const taker = new Game(world, { driver: options });
+				const holder = byAge(world, { driver: options });
+				const taker = byAge(world, { driver: options });
 				holder.load();
 				const since = world.now();
 				holder.server.crash();
@@ -315,8 +320,8 @@ export = () => {
 
 		it("I2: an idle but living server keeps its lock for an hour, against one that asks all the time", () => {
 			simulate({}, (world) => {
-				const holder = new Game(world, { server: { skew: -3600 } });
-				const taker = new Game(world, { server: { skew: 3600 } });
+				const holder = byAge(world, { server: { skew: -3600 } });
+				const taker = byAge(world, { server: { skew: 3600 } });
 				const profile = holder.load();
 				for (let i = 0; i < 180; i++) {
 					world.wait(20);
@@ -333,8 +338,8 @@ export = () => {
 		it("a backend without store time goes by Time, with the skew allowance", () => {
 			simulate({}, (world) => {
 				const shared = new MemoryRecords();
-				const holder = new Game(world, { driver: { backend: memoryBackend(shared) } });
-				const taker = new Game(world, { driver: { backend: memoryBackend(shared) }, server: { skew: -30 } });
+				const holder = byAge(world, { driver: { backend: memoryBackend(shared) } });
+				const taker = byAge(world, { driver: { backend: memoryBackend(shared) }, server: { skew: -30 } });
 				holder.load();
 				const since = world.now();
 				holder.server.crash();
@@ -477,8 +482,8 @@ export = () => {
 			for (const [clocks, firstSkew, secondSkew] of CLOCKS) {
 				it(`a save is in flight when S1 is ${how}, and lands after S2's takeover: refused (I1)${clocks}`, () => {
 					simulate({}, (world) => {
-						const first = new Game(world, { server: { skew: firstSkew } });
-						const second = new Game(world, { server: { skew: secondSkew } });
+						const first = byAge(world, { server: { skew: firstSkew } });
+						const second = byAge(world, { server: { skew: secondSkew } });
 						const profile = first.load();
 						first.earn(profile, 1).unwrap();
 						first.save(profile).unwrap();
@@ -511,8 +516,8 @@ export = () => {
 
 		it("without handoff: a living server whose writes fail for 3 minutes keeps its lock and loses nothing", () => {
 			simulate({}, (world) => {
-				const first = new Game(world);
-				const second = new Game(world);
+				const first = byAge(world);
+				const second = byAge(world);
 				const profile = first.load();
 				first.earn(profile, 1).unwrap();
 				first.fault({ key: KEY, effect: "failBefore" });
@@ -588,8 +593,8 @@ export = () => {
 			for (let nth = 1; nth <= 5; nth++) {
 				it(`S1 dies (${effect}) at its write ${nth}: what was acknowledged is there when the lock has gone by age`, () => {
 					simulate({}, (world) => {
-						const first = new Game(world);
-						const second = new Game(world);
+						const first = byAge(world);
+						const second = byAge(world);
 						let acknowledged = 0;
 						let asked = 0;
 						first.fault({ key: KEY, effect, nth, durableOnly: true });

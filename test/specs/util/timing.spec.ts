@@ -16,6 +16,8 @@ import {
 	WINDOW_SECONDS,
 } from "../../../src/util/timing";
 
+const FRAME_SECONDS = 1 / 60;
+
 const STALE = staleAfter({ Presence: true } as StoredLock, {
 	ttlSeconds: DEFAULTS.lockTtl,
 	skewSeconds: DEFAULTS.lockSkew,
@@ -89,8 +91,10 @@ const RELATIONS: ReadonlyArray<readonly [what: string, least: number, max: numbe
 		DEFAULTS.lockWait,
 	],
 	["a load over HTTP pauses until a stop is proved", HEARTBEAT.lifetime + PROOF.withdrawn, HANDOFF.httpPoll],
-	["each driver ends before the server does", SHUTDOWN.drivers + USUAL_SECONDS, SHUTDOWN.server],
-	["the server ends before Roblox ends it", SHUTDOWN.server + USUAL_SECONDS, 30],
+	["each driver ends before the server does", SHUTDOWN.drivers + FRAME_SECONDS, SHUTDOWN.server],
+	["the server ends within the promised 28 s", SHUTDOWN.server + FRAME_SECONDS, 28],
+	["rule 7.4: players leave within the grace period", SHUTDOWN.leavers, SHUTDOWN.grace],
+	["rule 7.4: which ends before commits are cut", SHUTDOWN.grace, SHUTDOWN.commits],
 ];
 
 export = () => {

@@ -1,0 +1,28 @@
+import { Platform } from "../platform/platform";
+import { gameCallsOf } from "../util/gameCalls";
+import { SHUTDOWN } from "../util/timing";
+
+/** Stop waiting for players once none has left for this long, since a shutdown may never fire `PlayerRemoving`. */
+const QUIET_SECONDS = 1;
+const POLL_SECONDS = 0.05;
+
+/**
+ * Yields at the start of a shutdown while the game may still use its drivers (rule 7.4): for one poll, in which its
+ * `BindToClose` callbacks start; while it waits for a send, save or commit, and one poll longer; and while the players
+ * of `profiles` leave, since its `PlayerRemoving` handlers may edit them.
+ */
+export function awaitGracePeriod(platform: Platform, profiles: ReadonlyArray<{ readonly active: boolean }>): void {
+	const { clock, task: taskLibrary } = platform;
+	const began = clock();
+	let quietAt = began + QUIET_SECONDS;
+	let open = profiles;
+	for (;;) {
+		taskLibrary.wait(POLL_SECONDS);
+		const still = open.filter(({ active }) => active);
+		if (still.size() < open.size()) quietAt = clock() + QUIET_SECONDS;
+		open = still;
+		const awaitsPlayers = !open.isEmpty() && clock() < math.min(quietAt, began + SHUTDOWN.leavers);
+		const awaitsGame = gameCallsOf(platform).idleSeconds() < POLL_SECONDS;
+		if (!(awaitsPlayers || awaitsGame) || clock() + POLL_SECONDS > began + SHUTDOWN.grace) return;
+	}
+}

@@ -1,0 +1,106 @@
+import { Cloud } from "../../../kit/api";
+import { simulate } from "../../../kit/cloud/simulate";
+import { Server } from "../../../kit/cloud/server";
+import { Platform } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
+import { expectText, must, same } from "../assertions";
+import { Coins, Game, KEY, STORE, USER } from "../game";
+
+/** Plays two copies of Baton on one server. They share only the attributes, as under an Actor. */
+function withCopies(
+	body: (first: Game, second: Game, attributes: Map<string, number | undefined>) => void,
+	isStudio = false,
+): void {
+	simulate({}, (world) => {
+		const server: Server = world.startServer({ isStudio });
+		const values = new Map<string, number | undefined>();
+		const attributes: Platform["attributes"] = {
+			GetAttribute(name) {
+				return values.get(name);
+			},
+			SetAttribute(name, value) {
+				values.set(name, value);
+			},
+		};
+		const [first, second] = ["", "-2"].map((suffix) => {
+			const jobId = isStudio ? "" : server.jobId + suffix;
+			const platform: Platform = { ...server.platform, jobId, shared: new Map(), attributes };
+			return new Game(world, { on: server, driver: { platform } });
+		});
+		body(first, second, values);
+	});
+}
+
+export = () => {
+	for (const isStudio of [false, true]) {
+		it(`a second copy that attaches the same store warns at once, and each copy only once (Studio: ${isStudio})`, () => {
+			withCopies((first, second) => {
+				first.attach();
+				second.attach();
+				expectText(first.server.warnings.join(), `"${STORE}"`, "Actor", "[second_copy]");
+				for (const user of $range(1, 5)) first.server.join(user);
+				first.world.wait(5);
+				must(first.warned("[second_copy]") <= 2, "a copy has warned twice");
+			}, isStudio);
+		});
+	}
+
+	it("a second copy that loads a player of the first warns with the key", () => {
+		withCopies((first, second) => {
+			first.attach().join();
+			second.tryLoad();
+			expectText(first.server.warnings.join(), `"${KEY}"`, "[second_copy]");
+		});
+	});
+
+	it("drop-ins warn of a real profile that both copies load, but not of a mock", () => {
+		withCopies((first, second) => {
+			const stores = [first, second].map(({ driver }) =>
+				first.run(() => create(driver.platform).New("Drop", {})),
+			);
+			for (const store of stores) first.run(() => store.Mock.StartSessionAsync("a"));
+			same(first.warned("[second_copy]"), 0, "the warnings for mocks");
+			for (const store of stores) first.run(() => store.StartSessionAsync("a"));
+			same(first.warned("[second_copy]"), 1, "the warnings");
+		});
+	});
+
+	it("a copy that only sends, even to a full inbox, or peeks stays silent", () => {
+		withCopies((first, second) => {
+			first.attach().join();
+			second.run(() => {
+				const grant = second.driver.message("grant", (data: Coins) => data);
+				for (const _ of $range(1, 51)) grant.send(USER, undefined);
+				second.driver.peek(USER, { savesFirst: true }).unwrap();
+			});
+			same(first.server.warnings.join(), "", "the warnings");
+		});
+	});
+
+	it("copies stay silent with different keys, or with the same ones in turn, and leave no attribute", () => {
+		withCopies((first, second, attributes) => {
+			const [a, b] = [first.attach().load("A"), second.load("B")];
+			first.release(a).unwrap();
+			second.release(b).unwrap();
+			second.load("A");
+			first.run(() => first.driver.close()).unwrap();
+			second.attach().run(() => second.driver.close());
+			same(first.server.warnings.join(), "", "the warnings");
+			same(attributes.size(), 0, "the attributes");
+		});
+	});
+
+	it("Roblox's platform keeps the attributes on ServerStorage", () => {
+		const cloud = new Cloud({ services: "fast" });
+		cloud.expectWarning("second_copy");
+		const server = cloud.startServer({ scripts: false });
+		const { DataDriver, robloxPlatform } = server.require<typeof import("../../../src")>(
+			"ServerScriptService/Baton/src",
+		);
+		server.run(() => {
+			for (const platform of [robloxPlatform(), { ...robloxPlatform(), shared: new Map<unknown, object>() }])
+				new DataDriver({ name: STORE, defaults: {}, platform }).attach();
+		});
+		expectText(server.server.warnings.join(), "[second_copy]");
+	});
+};

@@ -1,0 +1,299 @@
+import { ShutdownOrder } from "../../../kit/cloud/server";
+import { simulate } from "../../../kit/cloud/simulate";
+import { World, WorldOptions } from "../../../kit/cloud/world";
+import { editing, LocklessProfile, Message, Profile, trade, transaction } from "../../../src";
+import { expectText, failureOf, must, same } from "../assertions";
+import { Lobby } from "../dropIn/lobby";
+import { Coins, Game, KEY, recordOf, STORE } from "../game";
+
+const ORDERS: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
+const [ISLAND, GUILD] = ["Island", "Guild"];
+/** The first user who gets a refund. */
+const REFUNDED = 100;
+
+/** A server with players, an island and a guild, each in its own driver. The guild's is the oldest. */
+class Arena {
+	public readonly guilds: Game;
+	public readonly players: Game;
+	public readonly islands: Game;
+	public readonly refund: Message<number>;
+	public readonly guild: LocklessProfile<Coins>;
+	public readonly island: Profile<Coins>;
+	/** The game's shutdown code. */
+	public onClose = (): void => {};
+
+	/** `isGameFirst` binds the game's callback before Baton's. */
+	public constructor(
+		public readonly world: World,
+		isGameFirst = false,
+	) {
+		this.guilds = new Game(world, { driver: { name: "Guilds" } });
+		const { server } = this.guilds;
+		const bind = () => server.run(() => server.platform.bindToClose(() => this.onClose()));
+		if (isGameFirst) bind();
+		this.players = this.guilds.another(STORE);
+		this.islands = this.guilds.another("Islands");
+		this.refund = server.run(() =>
+			this.players.driver.message("refund", ({ coins }, amount: number) => ({ coins: coins + amount })),
+		);
+		this.players.attach();
+		this.guild = server.run(() => this.guilds.driver.lockless(GUILD).unwrap());
+		this.island = this.islands.load(ISLAND);
+		if (!isGameFirst) bind();
+	}
+
+	public wait(seconds?: number): void {
+		this.players.server.platform.task.wait(seconds);
+	}
+
+	/** Shuts down with `code` as the game's callback. Returns the seconds that it took. */
+	public close(code = (): void => {}, order: ShutdownOrder = "closeFirst"): number {
+		const since = this.world.now();
+		this.onClose = code;
+		this.players.server.shutdown({ order });
+		return this.world.now() - since;
+	}
+
+	/** The stored coins of the first `count` refunded users. */
+	public refunded(count: number): number {
+		let sum = 0;
+		for (const index of $range(0, count - 1)) sum += this.players.coins(`Player_${REFUNDED + index}`) ?? 0;
+		return sum;
+	}
+}
+
+function inArena(body: (arena: Arena, world: World) => void, options: WorldOptions = {}, isGameFirst = false): void {
+	simulate(options, (world) => body(new Arena(world, isGameFirst), world));
+}
+
+export = () => {
+	for (const isGameFirst of [false, true]) {
+		it(`rule 7.4: an empty server saves the edits of BindToClose (the game is first: ${isGameFirst})`, () => {
+			const body = (arena: Arena): void => {
+				const seconds = arena.close(() => {
+					arena.island.set("coins", 40);
+					arena.guild.increment("coins", 3);
+					arena.guilds.driver.lockless("Other").unwrap().increment("coins", 4);
+				});
+				same(arena.islands.coins(ISLAND), 40, "the island");
+				same([GUILD, "Other"].map((key) => arena.guilds.coins(key) ?? 0).join(), "3, 4", "the guilds");
+				same(arena.players.server.warnings.join(), "", "the warnings");
+				must(seconds < 1, `it took ${seconds} s`);
+			};
+			inArena(body, {}, isGameFirst);
+		});
+	}
+
+	for (const order of ORDERS) {
+		it(`rule 7.4: ${order}, four refunds from a pot are sent in turn`, () => {
+			const body = (arena: Arena): void => {
+				arena.players.join();
+				arena.islands.set(arena.island, 200);
+				arena.close(() => {
+					for (const index of $range(0, 3)) {
+						arena.island.increment("coins", -50);
+						arena.refund.send(REFUNDED + index, 50);
+						arena.wait();
+					}
+				}, order);
+				same(`${arena.islands.coins(ISLAND)} ${arena.refunded(4)}`, "0 200", "the pot and the refunds");
+			};
+			inArena(body, { profile: "live" });
+		});
+	}
+
+	const calls: Record<string, (arena: Arena) => unknown> = {
+		"a save": ({ island }) => island.increment("coins", 1) && island.save(),
+		"a lockless save": ({ guild }) => guild.increment("coins", 1) && guild.save(),
+		saveAll: ({ island, islands }) => island.increment("coins", 1) && islands.driver.saveAll(),
+		"a release": ({ islands }) => islands.driver.get("A")!.release(),
+		"a lockless close": ({ guild }) => guild.increment("coins", 1) && guild.close(),
+		"a trade": ({ island, islands }) => trade(island, islands.driver.get("A")!, () => [{ coins: 1 }, { coins: 1 }]),
+		"a transaction": ({ guild }) => transaction([guild], (ctx) => ctx.set(guild, { coins: 1 })),
+	};
+	for (const name of [...(calls as unknown as Map<string, unknown>)].map(([each]) => each).sort()) {
+		it(`the drivers stay open during ${name}`, () => {
+			const body = (arena: Arena): void => {
+				arena.islands.load("A");
+				arena.close(() => {
+					calls[name](arena);
+					arena.island.set("coins", 40);
+				});
+				same(arena.islands.coins(ISLAND), 40, "the island");
+			};
+			inArena(body, { profile: "live" });
+		});
+	}
+
+	for (const pot of ["island", "guild"] as const) {
+		it(`rule 7.4: after 10 s, edits of the ${pot} and sends close together`, () => {
+			const body = (arena: Arena, world: World): void => {
+				const { players } = arena;
+				const add = (coins: number): unknown => arena[pot].update((data) => ({ coins: data.coins + coins }));
+				players.run(() => add(100));
+				let [since, refusedAt] = [0, math.huge];
+				arena.close(() => {
+					since = world.now();
+					for (const index of $range(0, 99)) {
+						add(-1);
+						if (!arena.refund.send(REFUNDED + index, 1).success)
+							refusedAt = math.min(refusedAt, world.now());
+					}
+				});
+				const left = pot === "island" ? arena.islands.coins(ISLAND)! : arena.guilds.coins(GUILD)!;
+				same(left + arena.refunded(100), 100, "all coins");
+				must(refusedAt > since + 9.9 && refusedAt < since + 11, `sends ended after ${refusedAt - since} s`);
+				same(players.warned("[send_after_close]"), left, "the warnings");
+			};
+			inArena(body, { profile: "live" });
+		});
+	}
+
+	it("a player who leaves is released while the game still sends", () => {
+		inArena((arena, world) => {
+			const { players } = arena;
+			players.set(players.join().profile, 5);
+			let stored = "";
+			world.after(0.3, () => (stored = `${players.coins()} ${players.holds()} ${arena.islands.holds(ISLAND)}`));
+			arena.close(() => {
+				for (const index of $range(0, 19)) arena.refund.send(REFUNDED + index, 1);
+			});
+			same(stored, "5 false true", "the coins and locks");
+		});
+	});
+
+	it("neither a leaving player's release nor a cancelled thread's save keeps the drivers open", () => {
+		inArena((arena, world) => {
+			const { players } = arena;
+			const { task: tasks } = players.server.platform;
+			const { profile } = players.join();
+			players.fault({ effect: "hang" });
+			players.set(profile, 5);
+			players.run(() => tasks.cancel(tasks.spawn(() => profile.save())));
+			let isHeld = true;
+			world.after(0.5, () => (isHeld = arena.islands.holds(ISLAND)));
+			arena.close();
+			same(isHeld, false, "whether the island is still locked");
+		});
+	});
+
+	it("a send after a pause, or after driver.close, is refused with a warning", () => {
+		for (const isShutdown of [true, false]) {
+			inArena((arena) => {
+				const { players } = arena;
+				let failure = "";
+				const send = (): string => (failure = failureOf(arena.refund.send(REFUNDED, 1)).type);
+				if (isShutdown)
+					arena.close(() => {
+						arena.wait(0.2);
+						send();
+					});
+				else players.run(() => players.driver.close().success && send());
+				same(failure, "profile_closed", "the error");
+				expectText(players.server.warnings.join(), `"Player_${REFUNDED}"`, STORE, "[send_after_close]");
+				same(arena.refunded(1), 0, "the refund");
+			});
+		}
+	});
+
+	it("rule 7.5: onReleasing can edit a lockless profile of an older driver, and send", () => {
+		inArena((arena) => {
+			const { island, guild, refund, players } = arena;
+			arena.islands.set(island, 10);
+			island.onReleasing(() => {
+				island.set("coins", 0);
+				guild.increment("coins", 7);
+				players.server.platform.task.spawn(() => refund.send(REFUNDED, 3));
+			});
+			arena.close();
+			const stored = [arena.islands.coins(ISLAND), arena.guilds.coins(GUILD) ?? 0, arena.refunded(1)];
+			same(`${stored[0]} ${stored[1]} ${stored[2]}`, "0 7 3", "the island, the guild and the refund");
+		});
+	});
+
+	for (const outage of [2, 13, 19, 100]) {
+		it(`rule 7.5: lockless keys wait for a handler behind a trade that is stuck for ${outage} s`, () => {
+			inArena((arena, world) => {
+				const { players, guild } = arena;
+				const [a, b] = [players.join(1).profile, players.join(2).profile];
+				let isAccepted: boolean | undefined;
+				a.onReleasing(() => (isAccepted = guild.increment("coins", 7).success));
+				players.run(() => guild.increment("coins", 1));
+				players.fault({ key: b.key, effect: "failBefore", until: world.now() + outage });
+				players.start(() =>
+					trade(
+						a,
+						b,
+						editing((first) => {
+							first.coins = 1;
+						}),
+					),
+				);
+				players.earn(b, 1);
+				let early: number | undefined;
+				world.after(11.5, () => (early = arena.guilds.coins(GUILD)));
+				const seconds = arena.close();
+				// A trade that outlasts the shutdown keeps its sessions (rule E21), so the handler never runs.
+				const stored = `${isAccepted} ${arena.guilds.coins(GUILD)}`;
+				same(stored, outage < 28 ? "true 8" : "nil 1", "the handler's edit, and the guild");
+				if (seconds > 11.5) same(early, 1, "the guild during the wait");
+			});
+		});
+	}
+
+	for (const seconds of [4, 6, 9, 100]) {
+		it(`Baton ends within 28 s if every call takes ${seconds} s`, () => {
+			inArena((arena, world) => {
+				const { players } = arena;
+				players.set(players.join().profile, 5);
+				world.wait(10);
+				for (const service of ["DataStore", "MemoryStore"] as const)
+					world.faults.add({ service, effect: "delay", seconds });
+				const took = arena.close();
+				must(took <= 28, `it took ${took} s`);
+				if (seconds < 10) same(players.coins(KEY), 5, "the stored coins");
+			});
+		});
+	}
+
+	describe("beside a driver, a drop-in", () => {
+		it("sends until the drivers close, and then refuses with a warning", () => {
+			simulate({ profile: "live" }, (world) => {
+				const { server, store } = new Lobby(world);
+				const islands = new Game(world, { on: server });
+				world.store(STORE).set(ISLAND, recordOf(100));
+				const island = islands.load(ISLAND);
+				let sent = 0;
+				server.platform.bindToClose(() => {
+					for (const _ of $range(1, 100)) {
+						island.increment("coins", -1);
+						if (store.MessageAsync("a", {})) sent += 1;
+					}
+				});
+				server.shutdown();
+				must(sent > 4 && sent < 100, `${sent} messages were sent`);
+				same(islands.coins(ISLAND)! + sent, 100, "all coins");
+				same(islands.warned("[send_after_close]"), 1, "the warnings");
+			});
+		});
+
+		it("reports a shutdown to OnLastSave, also for a player who leaves first", () => {
+			simulate({}, (world) => {
+				const lobby = new Lobby(world);
+				const { server } = lobby;
+				const guilds = new Game(world, { on: server });
+				const guild = server.run(() => guilds.driver.lockless(GUILD).unwrap());
+				const [leaving, staying] = [lobby.start("a"), lobby.start("b")];
+				const reasons = new Array<string>();
+				for (const profile of [leaving, staying]) {
+					profile.OnLastSave.Connect((reason) => [reasons.push(reason), guild.increment("coins", 1)]);
+				}
+				server.join(1);
+				server.platform.players.PlayerRemoving.Connect(() => leaving.EndSession());
+				server.shutdown({ order: "closeFirst" });
+				same(reasons.join(), "Shutdown, Shutdown", "the reasons");
+				same(guilds.coins(GUILD), 2, "the guild");
+			});
+		});
+	});
+};

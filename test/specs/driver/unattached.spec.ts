@@ -1,0 +1,172 @@
+import { Handoff, Kernel } from "../../../src";
+import { plainKernel } from "../../../src/driver/kernel";
+import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
+import { failureOf, must, same } from "../assertions";
+import { Coins, Game, GameOptions, KEY, play, playWith, SETTLE_SECONDS, USER } from "../game";
+
+const ISLAND = "Island_1";
+
+/** A driver that only calls `load`. */
+function islandsOf(world: World, options: GameOptions = {}): Game {
+	return new Game(world, { ...options, driver: { name: "Islands", ...options.driver } });
+}
+
+/** A kernel that lists the jobs which it runs. */
+function listingKernel({ server }: Game): readonly [Kernel, Array<string>] {
+	const plain = plainKernel(server.platform);
+	const jobs = new Array<string>();
+	const scheduler: Kernel["scheduler"] = {
+		schedule(options, body) {
+			return plain.scheduler.schedule(options, () => {
+				jobs.push(options.name);
+				body();
+			});
+		},
+	};
+	return [{ ...plain, scheduler }, jobs];
+}
+
+export = () => {
+	for (const seconds of [0, 1, 2, 3, 10]) {
+		it(`a crash ${seconds} s after a coin moves from an island to a player leaves one coin`, () => {
+			play((lobby, world) => {
+				const islands = islandsOf(world, { on: lobby.server });
+				const [chest, { profile }] = [islands.load(ISLAND), lobby.join()];
+				islands.set(chest, 1);
+				islands.save(chest).unwrap();
+				world.wait(SETTLE_SECONDS);
+				lobby.run(() => [chest.increment("coins", -1), profile.increment("coins", 1)]);
+				world.wait(seconds);
+				lobby.server.crash();
+
+				const other = new Game(world).attach();
+				const { coins } = islandsOf(world, { on: other.server }).load(ISLAND, { waitForLock: true }).data;
+				same(coins + other.joinUntilIn().profile.data.coins, 1, "the coins");
+				if (seconds > 3) same(coins, 0, "the chest");
+			});
+		});
+	}
+
+	it("a server's first load gets a crashed server's profile within 12 s, and loses at most 5 s", () => {
+		playWith({ attach: false }, (lobby, world) => {
+			const other = new Game(world);
+			lobby.server.join(USER);
+			const profile = lobby.load();
+			for (const coins of $range(1, 30)) {
+				lobby.set(profile, coins);
+				world.wait(1);
+			}
+			lobby.server.crash();
+			const since = world.now();
+			const { coins } = other.load(KEY, { waitForLock: true }).data;
+			must(coins >= 25, `${coins} of 30 coins are left`);
+			must(world.now() - since < 12, `it took ${world.now() - since} s`);
+		});
+	});
+
+	it("waitForLock asks the holder, which keeps the profile until its game releases it", () => {
+		simulate({}, (world) => {
+			const [holder, other] = [islandsOf(world), islandsOf(world)];
+			const island = holder.load(ISLAND);
+			holder.set(island, 5);
+			same(failureOf(other.tryLoad(ISLAND, { waitForLock: true })).type, "profile_locked", "the first load");
+			island.onReleaseRequested.connect(() => island.release());
+			const since = world.now();
+			same(other.load(ISLAND, { waitForLock: true }).data.coins, 5, "the coins");
+			must(world.now() - since < 2, "the handoff is slow");
+		});
+	});
+
+	it("waitForLock kicks a player on another server, and a plain load does not", () => {
+		play((lobby, world) => {
+			lobby.set(lobby.join().profile, 5);
+			const tool = new Game(world);
+			same(failureOf(tool.tryLoad()).type, "profile_locked", "the plain load");
+			same(lobby.server.kicks.size(), 0, "the kicks after it");
+			same(tool.load(KEY, { waitForLock: true }).data.coins, 5, "the coins");
+			same(lobby.server.kicks.size(), 1, "the kicks");
+		});
+	});
+
+	it("tails: false keeps a profile out of the log, and saves it every minute", () => {
+		playWith({ attach: false, driver: { tails: false } }, (lobby, world) => {
+			lobby.set(lobby.load(), 5);
+			world.wait(61);
+			same(world.trace.durableWrites({ store: "CKTails" }), 0, "the log writes");
+			same(lobby.coins(), 5, "the stored coins");
+			same(lobby.lock()?.Presence, true, "the lock's flag");
+		});
+	});
+
+	it("a driver that only sends, peeks or opens lockless keys starts no heartbeat", () => {
+		playWith({ attach: false }, ({ driver, server }, world) => {
+			server.run(() => {
+				driver
+					.message("grant", ({ coins }: Coins) => ({ coins: coins + 1 }))
+					.send(USER, undefined)
+					.unwrap();
+				driver.peek(USER).unwrap();
+				driver.lockless("Guild").unwrap().increment("coins", 1);
+			});
+			world.wait(60);
+			same(
+				world.trace.count({ store: "CKPresence" }) + world.trace.count({ store: "CKTails" }),
+				0,
+				"the requests",
+			);
+		});
+	});
+
+	it("a later attach moves the heartbeat to its kernel, and the loaded profile stays protected", () => {
+		playWith({ attach: false }, (lobby, world) => {
+			const island = lobby.load(ISLAND);
+			world.wait(5.9);
+			const [kernel, jobs] = listingKernel(lobby);
+			const since = world.now();
+			lobby.attach(kernel).join();
+			lobby.set(island, 5);
+			world.wait(31);
+			same(jobs.filter((name) => name === "Baton presence").size(), 10, "the kernel's heartbeats");
+			same(world.trace.count({ store: "CKPresence", op: "SetAsync", since }), 11, "all heartbeats");
+			same(world.trace.count({ op: "SubscribeAsync" }), 1, "the subscriptions");
+			same(lobby.writes({ key: ISLAND, since }), 0, "the rewrites of the lock");
+			lobby.server.crash();
+			same(new Game(world).load(ISLAND, { waitForLock: true }).data.coins, 5, "the recovered coins");
+		});
+	});
+
+	it("a game can still start its own Handoff on its scheduler after a load", () => {
+		playWith({ attach: false, driver: { name: "Unused" } }, (lobby, world) => {
+			const { platform, jobId } = lobby.server;
+			const [{ scheduler }, jobs] = listingKernel(lobby);
+			lobby.run(() => {
+				const handoff = new Handoff(platform, { jobId });
+				lobby.newDriver({ handoff }).load(ISLAND).unwrap();
+				handoff.start(scheduler);
+			});
+			world.wait(10);
+			same(jobs.size(), 3, "the heartbeats on the game's scheduler");
+		});
+	});
+
+	it("a shutdown removes the heartbeat and the log", () => {
+		playWith({ attach: false }, (lobby, world) => {
+			lobby.set(lobby.load(), 5);
+			world.wait(10);
+			lobby.server.shutdown();
+			same(lobby.coins(), 5, "the stored coins");
+			same(world.trace.count({ service: "MemoryStore", op: "RemoveAsync" }), 2, "the removals");
+		});
+	});
+
+	it("a server of 0.6.0 recovers the profile after a crash", () => {
+		playWith({ attach: false }, (lobby, world) => {
+			const older = new Game(world, { release: "eb18529c" }).attach();
+			lobby.set(lobby.load(), 5);
+			world.wait(SETTLE_SECONDS);
+			lobby.server.crash();
+			same(older.joinUntilIn().profile.data.coins, 5, "the coins");
+		});
+	});
+};
