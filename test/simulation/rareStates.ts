@@ -1,3 +1,4 @@
+import { SHUTDOWN_STATES } from "./islands/shutdownCode";
 import { REACHED } from "./judge/deadlines";
 
 /**
@@ -64,6 +65,8 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"impatient: edit on top of a commit",
 	"impatient: everybody left",
 	"impatient: parcel kept by its sender",
+	SHUTDOWN_STATES.sent,
+	SHUTDOWN_STATES.cut,
 	"closed server left nothing",
 	"server cleared away by a sweep",
 	"left locks of the dead",

@@ -8,6 +8,7 @@ import { drawSize } from "./main/gameSize";
 import { heal } from "./main/finalChecks";
 import { playImpatient } from "./impatient/impatientSeed";
 import { Injection, Injections } from "../../kit/chaos/injections";
+import { playIslands } from "./islands/islandsSeed";
 import { Game, Lobby } from "./main/lobby";
 import { playLoadSeed } from "./load/loadSeed";
 import { playMixed } from "./mixed/mixedSeed";
@@ -52,6 +53,7 @@ const SIDE_GAMES = [
 	{ name: "everyday", every: 5, play: playEveryday },
 	{ name: "economy", every: 4, play: playEconomy },
 	{ name: "mixed", every: 1, play: playMixed, isSearchOnly: true },
+	{ name: "islands", every: 1, play: playIslands, isSearchOnly: true },
 	{ name: "drill", every: 1, play: playDrill, isSearchOnly: true },
 	{ name: "outage", every: 2, play: playOutageSeed, isSearchOnly: true },
 	{ name: "load", every: 7, play: playLoadSeed, isSearchOnly: true },

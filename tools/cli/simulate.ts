@@ -22,6 +22,7 @@ const DEFAULT_GAMES = [
 	"everyday",
 	"economy",
 	"mixed",
+	"islands",
 	"drill",
 	"outage",
 	"load",
