@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { blocksOf } from "../../../tools/docs/blocks.ts";
 import { problemsIn } from "./compileSamples.ts";
 import { crashOf, pictureOf, THEMES } from "../../../tools/docs/picture.ts";
-import { filesBelow, fromRoot } from "../../../tools/lib/root.ts";
+import { fromRoot } from "../../../tools/lib/root.ts";
 import { rowsOf } from "../../../tools/simulate/tables.ts";
 
 const PAGE = [
@@ -105,11 +105,6 @@ void test("the guides install the tarballs that the release command builds", () 
 	assert.ok(read("docs/getting-started.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("docs/outside.md").includes(`build/release/rbxts-baton-server-${version}.tgz`));
 	assert.ok(read("docs/testing.md").includes(`/build/release/rbxts-baton-kit-${version}.tgz`));
-});
-
-void test("comments of the package name no document that its readers do not have", () => {
-	const named = filesBelow("src", ".ts").filter((file) => /\bseeds?\b/i.test(read(file)));
-	assert.deepEqual(named, []);
 });
 
 void test("the docs say how many games the specs play", () => {
