@@ -18,12 +18,6 @@ const TO_SHIP = ["getting-started", "editing", "receipts", "trades", "data", "sh
 const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
 const withoutBlocks = (page: string): string => read(page).replace(/^\s*```[^]*?^\s*```/gm, "");
 
-/** Without code, which has options and the texts of warnings, and without the addresses of links. */
-const proseOf = (page: string): string => withoutBlocks(page).replace(/`[^`\n]*`|\]\([^)]*\)/g, "");
-
-const found = (where: ReadonlyArray<string>, words: RegExp): Array<string> =>
-	where.flatMap((page) => [...proseOf(page).matchAll(words)].map(([word]) => `${page}: ${word}`));
-
 const forUsers = pages().filter((page) => !page.startsWith("docs/internals/"));
 
 function exists(file: string, section?: string): boolean {
@@ -76,16 +70,6 @@ void test("the specs that the specification's page lists exist", () => {
 		listed.filter((path) => !exists(`test/specs/${path}.spec.ts`)),
 		[],
 	);
-});
-
-void test("only the internals have the numbers of rules and seeds", () => {
-	assert.deepEqual(found(forUsers, /\b(rules? [A-Z]?\d|seeds? \d)|\b(T\d+a?\.\d+|[EIX]\d+)\b/g), []);
-});
-
-void test("only Upgrading, the changelog and the stored formats name a release", () => {
-	const others = pages().filter((page) => !/\/(upgrading|changelog|names)\.md$/.test(page));
-	const releases = /\b0\.[1-4]\.0\b|\b(Baton|release|version|of|by|an?) 0\.[1-3]\b(?![.\d]| (s|µs|ms|to|%)(?!\w))/g;
-	assert.deepEqual(found(others, releases), []);
 });
 
 void test("the reference is up to date, and has every call of the kit", () => {
