@@ -10,7 +10,8 @@ permissions:
 
 jobs:
     selene:
-        runs-on: ubuntu-latest
+        # The image of Ubuntu 26.04 has no Miniconda, which installs Selene below.
+        runs-on: ubuntu-24.04
         timeout-minutes: 10
         steps:
             - uses: actions/checkout@v7
