@@ -1,6 +1,7 @@
 import { resolve } from "node:path";
 import { run } from "node:test";
 import type { TestEvent } from "node:test/reporters";
+import pLimit from "p-limit";
 import { step } from "../lib/report.ts";
 import { root } from "../lib/root.ts";
 import { NodeReport } from "./nodeReport.ts";
@@ -12,29 +13,32 @@ interface NodeOptions {
 	readonly listsTests?: boolean;
 	/** Runs only the tests whose title contains this text, in any case. */
 	readonly title?: string;
+	/** The time after which a file's process is ended, and the file fails. */
+	readonly timeoutSeconds?: number;
 }
 
-/** Ends a test that hangs. The slowest file takes about five minutes on a busy machine. */
-const TIMEOUT_MINUTES = 30;
+/** The default time limit of a file. The slowest one takes about five minutes on a busy machine. */
+const TIMEOUT_SECONDS = 30 * 60;
 
 /** Runs test files on `node:test`, each in its own process, and counts their tests. Returns whether all passed. */
 async function runFiles(
 	tally: Tally,
 	files: ReadonlyArray<string>,
-	{ listsTests = false, title }: NodeOptions,
+	{ listsTests = false, title, timeoutSeconds = TIMEOUT_SECONDS }: NodeOptions,
 	progress: (text: string) => void,
 ): Promise<boolean> {
 	const paths = files.map((file) => resolve(root, file));
 	const literal = title?.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-	// The test processes inherit this process's TypeScript loader.
-	const events: AsyncIterable<TestEvent> = run({
-		files: paths,
-		concurrency: files.some(usesBuilds) ? 1 : 2,
-		timeout: TIMEOUT_MINUTES * 60_000,
-		testNamePatterns: literal === undefined ? undefined : new RegExp(literal, "i"),
-	});
+	const testNamePatterns = literal === undefined ? undefined : new RegExp(literal, "i");
 	const report = new NodeReport(tally, paths, { listsTests, progress });
-	for await (const event of events) report.add(event);
+	// Node 24 applies the option `timeout` to each test, so it never ends a file with an open handle or a blocked
+	// thread. A signal does, but it covers a whole run, so each file gets its own run.
+	await pLimit(files.some(usesBuilds) ? 1 : 2).map(paths, async (path) => {
+		const signal = AbortSignal.timeout(timeoutSeconds * 1000);
+		// The test process inherits this process's TypeScript loader.
+		const events: AsyncIterable<TestEvent> = run({ files: [path], signal, testNamePatterns });
+		for await (const event of events) report.add(event);
+	});
 	return report.end();
 }
 

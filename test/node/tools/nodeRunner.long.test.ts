@@ -58,6 +58,31 @@ for (const [what, source, expected] of [
 	});
 }
 
+test("a file that never ends is stopped, and fails the run", async () => {
+	const folder = tempFolder();
+	const files = Object.entries({
+		open: "setInterval(() => {}, 1000);",
+		blocked: "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);",
+	}).map(([name, body]) => {
+		const file = join(folder, `${name}.test.mjs`);
+		writeFileSync(file, `import { test } from "node:test";\ntest("${name}", () => { ${body} });`);
+		return file;
+	});
+	const main = join(folder, "main.mjs");
+	writeFileSync(
+		main,
+		`import { runNodeTests } from ${urlOf("tools/suite/nodeTests.ts")};
+		import { finish } from ${urlOf("tools/suite/finish.ts")};
+		import { Tally } from ${urlOf("tools/suite/tally.ts")};
+		const tally = new Tally({});
+		await runNodeTests(tally, process.argv.slice(2), { timeoutSeconds: 3 });
+		finish(tally);`,
+	);
+	const { code, output } = await runNode(["--import", "tsx", main, ...files], { env });
+	assert.equal(code, 1, output);
+	for (const name of ["open", "blocked"]) assert.match(output, new RegExp(`${name}\\.test\\.mjs.*\\s+.*timeout`));
+});
+
 test("a skipped suite and a test to do count as skipped", async () => {
 	const { output } = await runSource(`${PASSES} test.todo("c"); describe.skip("d", () => {});`);
 	assert.match(output, /^1 passed, 0 failed, 2 skipped$/m);
