@@ -91,6 +91,7 @@ export class Recovery {
 
 	/** Returns true if a stored value is a well-formed journal with `token`. Does not yield. */
 	public static valid(value: unknown, token: string): value is Journal {
+		checkColon(this, Recovery);
 		return isJournal(value, token);
 	}
 

@@ -284,7 +284,8 @@ export class LuauTypeWriter {
 		const statics = declaration.members.filter((member) => isStatic(member) && !isPrivate(member));
 		const made = declaration.members.find(ts.isConstructorDeclaration);
 		const parameters = made !== undefined ? this.parameters(made.parameters, file) : "";
-		const fields = statics.map((member) => this.member(member, undefined, file));
+		// roblox-ts compiles a static method with a `self`, so Luau calls it with a colon.
+		const fields = statics.map((member) => this.member(member, "any", file));
 		return `{\n${indent([`new: ${genericsOf(declaration)}(${parameters}) -> ${self},`, ...fields].join("\n"))}\n}`;
 	}
 
@@ -310,7 +311,7 @@ export class LuauTypeWriter {
 		return `{\n${indent(fields.join("\n"))}\n}`;
 	}
 
-	private member(member: ts.ClassElement | ts.TypeElement, self: string | undefined, file: ts.SourceFile): string {
+	private member(member: ts.ClassElement | ts.TypeElement, self: string, file: ts.SourceFile): string {
 		const name = member.name?.getText();
 		const doc = docOf(member);
 		if (ts.isIndexSignatureDeclaration(member)) {

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { fromRoot } from "../../../tools/lib/root.ts";
 import { LuauTypeWriter } from "../../../tools/release/luauTypes.ts";
 
 /** The Luau of a package that exports one type. */
@@ -21,4 +22,10 @@ test("a literal number is a number in Luau, also a negative one; other literals 
 	for (const type of ["1", "-1", "-0.5"]) assert.equal(luauOf(type), "number");
 	assert.doesNotMatch(luauOf("{ readonly sign: 1 | -1 }"), /\d/);
 	for (const type of ['"-1"', "true"]) assert.equal(luauOf(type), type);
+});
+
+test("a static method takes a self, because it throws when it is called with a dot", () => {
+	const written = JSON.stringify(new LuauTypeWriter().write(fromRoot("src", "index.ts")));
+	assert.ok(written.includes("valid: (self: any, value: any, token: string)"));
+	assert.ok(written.includes("shared: (self: any, platform: Platform, jobId: string)"));
 });
