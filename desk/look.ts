@@ -69,20 +69,25 @@ export function usedAtIn(value: unknown, { id, toHandler }: MessageName): number
 	return ids.map(partsOfId).find((each) => each.id === id)?.sentAt;
 }
 
-function messageOf({ Id, Name, Value, Tx }: StoredMessage): WaitingMessage {
+export function messageOf({ Id, Name, Value, Tx }: StoredMessage): WaitingMessage {
 	return { ...partsOfId(Id), name: Name, value: Value, isBound: Tx !== undefined };
+}
+
+/** Returns the messages that wait for a record's handlers, if there are any. Pure. */
+export function handlerMessagesOf(record: RawRecord): Look["forHandler"] {
+	const messages = waitingUpdates(record).map(({ message, storedId }) => ({
+		message,
+		id: storedId !== undefined ? partsOfId(storedId).id : undefined,
+	}));
+	return messages.isEmpty() ? undefined : messages;
 }
 
 /** Describes the fields of ProfileStore and ProfileService in a value. Pure. */
 function libraryPartsOf(value: unknown): Pick<Look, "sharing" | "forHandler" | "metaTags"> {
 	const record = (value ?? {}) as RawRecord;
-	const forHandler = waitingUpdates(record).map(({ message, storedId }) => ({
-		message,
-		id: storedId !== undefined ? partsOfId(storedId).id : undefined,
-	}));
 	return {
 		sharing: isUnmoved(value) ? "unmoved" : isShared(value) ? "shared" : undefined,
-		forHandler: forHandler.isEmpty() ? undefined : forHandler,
+		forHandler: handlerMessagesOf(record),
 		metaTags: metaTagsOf(record),
 	};
 }

@@ -25,6 +25,7 @@ import { toIso } from "./isoTime";
 import { lookOf, metaTagsOf, partsOfId } from "./look";
 import { Sparse } from "./protocol";
 import { openRequestsIn } from "./requests";
+import { waitingAfter, waitingIn } from "./stillWaiting";
 import { takeOver } from "./takeOver";
 import { Restoration, Restored, RestorePreview } from "./types";
 import { firstResult, keepCopy, Target } from "./undo";
@@ -88,7 +89,8 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
 	const shard = shardOf(desk, key);
 	if (!shard.success) return shard;
 	const effects = repeated ? {} : withSerials(desk, effectsOf(current, snapshot.record, shard.value));
-	return ok({ ...restorationOf(key, snapshot, current, repeated), ...effects, now, metaTags, requests });
+	const messages = repeated ? waitingIn(current) : waitingAfter(snapshot.record, found.value?.value);
+	return ok({ ...restorationOf(key, snapshot, current, repeated), ...effects, ...messages, now, metaTags, requests });
 }
 
 /**
@@ -128,7 +130,7 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 	const resolver = takeOver(desk, context, key);
 	const done = restore(context, { key, snapshot, id, whenFree: (attempt) => resolver.run(attempt) });
 	if (done.success) {
-		const { replaced, isRepeated } = done.value;
+		const { record, replaced, isRepeated } = done.value;
 		const first = isRepeated ? firstResult(desk, key, id) : ok(undefined);
 		if (!first.success) return first;
 		const restoration = restorationOf(key, snapshot, replaced, isRepeated);
@@ -136,6 +138,7 @@ export function putBack(desk: DeskStore, key: string, { snapshot, id }: Target):
 		return ok({
 			...restoration,
 			...effects,
+			...waitingIn(record),
 			id,
 			droppedTailOf: taken?.JobId,
 			first: first.value && withSerials(desk, first.value),

@@ -154,8 +154,16 @@ export interface RestoreOptions {
 	readonly abandonTransaction?: string;
 }
 
+/** The messages that the player still gets after a restore, which removes none. Empty lists are omitted. */
+export interface StillWaiting {
+	/** The messages for a `DataDriver`: those that wait now, and those that were waiting in the restored version. */
+	readonly waiting?: ReadonlyArray<WaitingMessage>;
+	/** The messages for ProfileStore's `MessageHandler` or among ProfileService's `GlobalUpdates`. */
+	readonly forHandler?: ReadonlyArray<HandlerMessage>;
+}
+
 /** What a restore, or its undoing, does to a record. */
-export interface Restoration extends EscrowEffects {
+export interface Restoration extends EscrowEffects, StillWaiting {
 	readonly key: string;
 	readonly data: unknown;
 	/** The version's own time. It may be long before the moment that was asked for. */

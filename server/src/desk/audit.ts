@@ -50,11 +50,10 @@ function hasChanged({
 	return repeated !== true && records?.length !== 0 && (state ?? "reopened") === "reopened";
 }
 
-/** Removes the player's data from a result, including the orders of escrow requests. */
+/** Removes the player's data from a result, including waiting messages and the orders of escrow requests. */
 function withoutData(result: object): object {
-	const text = JSON.stringify({ ...result, data: undefined }, (name, value: unknown) =>
-		name === "order" ? undefined : value,
-	);
+	const rest = { ...result, data: undefined, waiting: undefined, forHandler: undefined };
+	const text = JSON.stringify(rest, (name, value: unknown) => (name === "order" ? undefined : value));
 	return JSON.parse(text) as object;
 }
 

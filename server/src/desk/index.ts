@@ -60,13 +60,7 @@ function checkUserId(userId: number): void {
 
 function lookOf(raw: SparseLook): Look {
 	const { holder, userIds = [], migrations = [], waiting = [] } = raw;
-	return dated({
-		...raw,
-		userIds,
-		migrations,
-		holder: holder && dated(holder),
-		waiting: waiting.map(dated),
-	});
+	return dated({ ...raw, userIds, migrations, holder: holder && dated(holder), waiting });
 }
 
 function previewOf<T extends { readonly now: SparseLook }>(raw: T): T & { readonly now: Look } {
