@@ -26,6 +26,8 @@ import {
 	restoredWords,
 	sentWords,
 	shortLookWords,
+	stillWaitingNotes,
+	stillWaitingWords,
 	takenBackWords,
 } from "./words.js";
 
@@ -47,6 +49,8 @@ export interface Preview {
 	readonly effects?: EscrowEffects;
 	/** Whether the record remembers the id, so that nothing changes. */
 	readonly isRepeated?: boolean;
+	/** For a repeated restore, true if messages wait in the record. */
+	readonly hasMessages?: boolean;
 	/** For an erasure, true if there is no record to erase. */
 	readonly isGone?: boolean;
 }
@@ -65,6 +69,8 @@ export interface Action {
 	readonly isIdPerList?: boolean;
 	/** Whether `baton undo` reverts the write. */
 	readonly isUndoable?: boolean;
+	/** The last line before the confirmation, unless the write was done before. */
+	readonly caution?: string;
 	/** How many rows a bulk preview reads. Default: all. */
 	readonly previewedRows?: number;
 	/** The headings of the CSV columns with per-player values. */
@@ -82,6 +88,9 @@ export interface Action {
 
 /** The number of rows that a send's preview reads. Reading all would double the run's time on Open Cloud. */
 const SAMPLED_SENDS = 50;
+
+/** Matches the name of a file that may list players. */
+const LIST_FILE = /\.(csv|tsv|txt)$/i;
 
 const IN_GAME = "in the game, and will be kicked";
 const DONE_BEFORE = { lines: ["That was done before, so nothing changes."], notes: [], isRepeated: true } as const;
@@ -127,6 +136,19 @@ function checkSendable(look: Look, toHandler: boolean): void {
 	);
 }
 
+/** Reads the record that a send is for. Throws if `who` has none, and seems to be a file that lacks its `--from`. */
+async function lookAtRecipient(desk: Desk, request: Request, who: Target["who"], messageId?: string): Promise<Look> {
+	const looking = desk.look(who, { messageId });
+	if (request.from !== undefined || request.create === true || !LIST_FILE.test(String(who))) return looking;
+	const advice = `nothing was sent: "${who}" looks like a file. To send to the players in it, put --from before its name`;
+	const look = await looking.catch((error: unknown) => {
+		// A file's path can be too long for a key.
+		throw error instanceof DeskError && error.type === "invalid_key" ? new DeskError(error.type, advice) : error;
+	});
+	if (look.kind === "nothing" && look.usedAt === undefined) throw new DeskError("not_found", advice);
+	return look;
+}
+
 export function sending(desk: Desk, request: Request, [message, ...words]: Lines): Action {
 	const { valueColumn, fieldColumns, access } = request;
 	const [valueWords, valueOf] = valuesOf(request, words);
@@ -150,11 +172,13 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	return {
 		title: (whom) => `Sends ${message!}${valueWords} to ${whom}`,
 		idNames: "this write",
+		caution:
+			"A message cannot be taken back, and keeps waiting after a restore. To correct a mistake, you would have to send a second message.",
 		previewedRows: SAMPLED_SENDS,
 		columns,
 		againNote: FORGOTTEN,
 		preview: async (target, messageId) => {
-			const look = await desk.look(target.who, { messageId });
+			const look = await lookAtRecipient(desk, request, target.who, messageId);
 			const { key, kind, sharing } = look;
 			if (look.usedAt !== undefined) return { key, ...DONE_BEFORE };
 			checkSendable(look, toHandler);
@@ -189,8 +213,10 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	};
 }
 
-function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, ...effects }: RestorePreview): Preview {
-	if (repeated) return { key, ...DONE_BEFORE };
+function previewOf(preview: RestorePreview): Preview {
+	const { key, now, data, versionAt, takenBack, repeated, metaTags, waiting, forHandler, ...effects } = preview;
+	const messageNotes = stillWaitingNotes({ waiting, forHandler });
+	if (repeated) return { key, ...DONE_BEFORE, hasMessages: messageNotes.length > 0 };
 	const isHeld = now.holder !== undefined;
 	const lines = [
 		`The version is of ${versionAt.toISOString()}, ${ago(versionAt)}.`,
@@ -204,10 +230,12 @@ function previewOf({ key, now, data, versionAt, takenBack, repeated, metaTags, .
 					"A player who is in the game is kicked, and can rejoin at once. If their server does not respond, its unsaved changes are lost.",
 				]
 			: []),
+		...stillWaitingWords({ waiting, forHandler }),
 	];
 	const notes = [
 		...(isHeld ? [IN_GAME] : []),
 		...(takenBack.length > 0 ? ["lose purchases, trades or messages"] : []),
+		...messageNotes,
 	];
 	return { key, lines, notes, versionAt, effects };
 }

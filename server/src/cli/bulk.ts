@@ -6,13 +6,13 @@ import pLimit from "p-limit";
 import { AUDIT_FILE, AuditLog, type Logged, placeOf } from "../desk/audit.js";
 import { printable } from "../desk/escape.js";
 import { CALLS_AT_ONCE } from "../desk/protocol.js";
-import { DeskError, type EscrowEffects } from "../desk/types.js";
+import { DeskError, type EscrowEffects, type StillWaiting } from "../desk/types.js";
 import { UsageError } from "../input.js";
 import type { Request } from "./access.js";
 import type { Action, Done, Preview } from "./actions.js";
 import { type Player, readPlayers } from "./players.js";
 import { type Lines, oneLine, type Plan, type Report, shortened, showProgress } from "./terminal.js";
-import { counted, effectNotes, effectWords } from "./words.js";
+import { counted, effectNotes, effectWords, stillWaitingNotes } from "./words.js";
 
 /** Rows that the preview shows, and the characters of each. */
 const SHOWN_ROWS = 10;
@@ -26,7 +26,7 @@ const AGAIN =
 interface RowResult {
 	readonly status: Done["status"] | "duplicate" | "failed";
 	readonly detail: string;
-	readonly value?: EscrowEffects & { readonly error?: object; readonly first?: object };
+	readonly value?: EscrowEffects & StillWaiting & { readonly error?: object; readonly first?: object };
 }
 
 interface Row extends Player {
@@ -139,7 +139,7 @@ function reportOf(action: Action, rows: ReadonlyArray<Row>, id: string, { out }:
 		);
 	}
 	lines.push(tallyWords(counts));
-	const touched = rows.flatMap(({ result }) => effectNotes(result!.value ?? {}));
+	const touched = results.flatMap((result) => [...effectNotes(result), ...stillWaitingNotes(result)]);
 	if (touched.length > 0) lines.push(`${tallyWords(tally(touched))} The detail of each row names them.`);
 	if ("failed" in counts) lines.push("The same command retries the failed rows, and applies no row twice.");
 	if ("repeated" in counts && action.idNames === "this write") lines.push(AGAIN);
@@ -192,8 +192,8 @@ async function previewRow(action: Action, row: Row, id: string): Promise<void> {
 			? undefined
 			: action.changeSince?.(logged!, row);
 	if (change !== undefined) process.emitWarning(`row ${row.row} ${change}`, "BatonWarning");
-	// Reuse the logged result unless it involves escrows: the log omits their orders, which the store may have.
-	if (effectNotes(earlier.value!).length === 0) row.result = earlier;
+	// Reuse the logged result unless the store may have what the log omits: escrow orders and waiting messages.
+	if (effectNotes(earlier.value!).length === 0 && preview.hasMessages !== true) row.result = earlier;
 }
 
 async function runRow(action: Action, row: Row, id: string): Promise<void> {
@@ -229,8 +229,10 @@ export async function planBulk(action: Action, request: Request, from: string): 
 	const previewed = rows.filter(({ earlier }, at) => at < previewedRows || earlier !== undefined);
 	await eachOpen(previewed, (row) => previewRow(action, row, id));
 	const whom = `${counted(firstRows.size, "player")} of ${from}${column === undefined ? "" : `, column "${column}"`} (${placeOf(access)})`;
+	const hasWork = rows.some(({ result, preview }) => result === undefined && preview?.isRepeated !== true);
+	const caution = hasWork && action.caution !== undefined ? [action.caution] : [];
 	return {
-		lines: [`${action.title(whom)}, once as "${id}".`, ...previewWords(rows)],
+		lines: [`${action.title(whom)}, once as "${id}".`, ...previewWords(rows), ...caution],
 		run: async () => {
 			// Fails now, and not after the writes, if a spreadsheet has the file open.
 			if (out !== undefined) appendFileSync(out, "");

@@ -141,11 +141,16 @@ async function plan(action: Action, request: Request): Promise<Plan> {
 	const who = idOrKey(request.words[1]!);
 	// Always use an id, so that a write with an unknown outcome can be retried safely.
 	const id = request.id ?? (action.idNames === "this write" ? randomUUID() : undefined);
-	const { key, lines, versionAt, effects = {} } = await action.preview({ who }, id);
+	const { key, lines, versionAt, effects = {}, isRepeated } = await action.preview({ who }, id);
 	const isOnce = request.id !== undefined && action.idNames !== undefined;
 	const once = isOnce ? `, which counts once as "${request.id}"` : "";
 	return {
-		lines: [`${action.title(`${key} (${placeOf(request.access)})`)}${once}.`, ...lines, ...effectWords(effects)],
+		lines: [
+			`${action.title(`${key} (${placeOf(request.access)})`)}${once}.`,
+			...lines,
+			...effectWords(effects),
+			...(action.caution === undefined || isRepeated === true ? [] : [action.caution]),
+		],
 		run: () =>
 			action.run({ who }, id, versionAt).catch((error: unknown) => {
 				if (!(error instanceof DeskError) || error.type !== "unknown_outcome" || id === undefined) throw error;

@@ -7,6 +7,7 @@ import type {
 	Restored,
 	Sent,
 	Serials,
+	StillWaiting,
 	Swept,
 	TouchedRequest,
 	Unfinished,
@@ -76,7 +77,7 @@ function waitingWords(waiting: ReadonlyArray<WaitingMessage>, now: number): Read
 	return [title, ...waiting.map((message) => messageWords(message, now))];
 }
 
-function handlerWords({ forHandler = [] }: Look): Lines {
+function handlerWords({ forHandler = [] }: StillWaiting): Lines {
 	if (forHandler.length === 0) return [];
 	return [
 		`${counted(forHandler.length, "message is waiting", "messages are waiting")} for a handler:`,
@@ -188,6 +189,17 @@ export function takenBackWords(ids: ReadonlyArray<string>): Lines {
 	];
 }
 
+/** Lists the messages that the player still gets after a restore. */
+export function stillWaitingWords({ waiting = [], forHandler }: StillWaiting): Lines {
+	const lines = capped([...waitingWords(waiting, Date.now()), ...handlerWords({ forHandler })], PREVIEW_LINES);
+	return lines.length === 0 ? [] : ["A restore does not remove messages, so the player still gets these.", ...lines];
+}
+
+/** Returns a label if messages wait after a restore, for counting a bulk run's rows. */
+export function stillWaitingNotes({ waiting, forHandler }: StillWaiting): Lines {
+	return (waiting ?? forHandler) === undefined ? [] : ["with waiting messages"];
+}
+
 function serialWords({ stock, count, first, last, step }: Serials): string {
 	const range = count === 1 ? `${first!}` : `${first!} to ${last!}${step === 1 ? "" : `, in steps of ${step!}`}`;
 	return `The stock ${stock} will sell ${counted(count, "serial")} a second time${first === undefined ? "" : `: ${range}`}.`;
@@ -229,7 +241,7 @@ export function effectNotes(effects: EscrowEffects): Lines {
 
 export function restoredWords({ id, repeated, first, ...now }: Restored): Lines {
 	const before = repeated ? [`Nothing was changed: "${id}" was done before.`] : [];
-	if (repeated && first === undefined) return before;
+	if (repeated && first === undefined) return [...before, ...stillWaitingWords(now)];
 	const { versionAt, takenBack, droppedTailOf } = first ?? now;
 	const lines = [
 		...before,
@@ -239,7 +251,7 @@ export function restoredWords({ id, repeated, first, ...now }: Restored): Lines 
 	];
 	if (droppedTailOf !== undefined)
 		lines.push(`Server ${droppedTailOf} did not answer. What it had not saved is lost, also to an undo.`);
-	return lines;
+	return [...lines, ...stillWaitingWords(now)];
 }
 
 export function erasedWords({ records, copies, skipped, tailLeftOn, purged, ...effects }: Erased): Lines {

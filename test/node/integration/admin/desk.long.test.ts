@@ -41,7 +41,7 @@ test("the admin CLI and the manual's bot send messages through Open Cloud", asyn
 
 		const asked = await baton("send", "7", "grant", "500");
 		assert.equal(asked.code, 1, asked.output);
-		assert.match(asked.output, /Sends grant 500 to Player_7.*\n.*Add --yes/);
+		assert.match(asked.output, /Sends grant 500 to Player_7.*\nA message cannot be taken back.*\n.*Add --yes/);
 		assert.deepEqual(
 			double.requests.filter((request) => !request.startsWith("GET")),
 			[],

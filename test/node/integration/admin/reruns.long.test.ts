@@ -142,7 +142,10 @@ test("a list runs again after a backup is restored, although the audit log has e
 			await putBack();
 			list(2_000_000_000_000_001);
 			const again = await run(...args);
-			assert.match(again, /^52 to do; 52 done before by the audit log, but not by the record.*\n52 done\./m);
+			assert.match(
+				again,
+				/^52 to do; 52 done before by the audit log, but not by the record.*\n(A message cannot.*\n)?52 done\./m,
+			);
 			assert.doesNotMatch(again, /Warning/);
 			assert.match(await run(...args), /^52 done before\.\n52 repeated\./m);
 			await holds(done);
