@@ -4,7 +4,7 @@ import { admissionOf, Knowledge, Obstacle, RecordRules, TakenLock } from "../rec
 import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
 import { isAmong } from "../record/inbox/messageIds";
 import { asTransform, shapeOf } from "../record/shape";
-import { StoredRecord } from "../record/types";
+import { StoredMeta, StoredRecord } from "../record/types";
 import { Known, Tried } from "../recovery/request";
 import { ok, Result } from "../result";
 import { invariant } from "../util/invariant";
@@ -49,7 +49,7 @@ type Decision =
  * Returns `current` with the data of `earlier`, keeping its ids and counters. The inbox gets the messages that were
  * waiting then, followed by those waiting now. Incrementing `Turn` fences off all earlier sessions. Pure.
  */
-function withDataOf(earlier: StoredRecord, current: StoredRecord, id: string): StoredRecord {
+export function withDataOf(earlier: StoredRecord, current: StoredRecord, id: string): StoredRecord {
 	// Drop the waiting messages that the earlier data already includes.
 	const { Meta: now } = withoutMessages(current, earlier.Meta.MessageIds ?? []);
 	const { Inbox = [], MessageIds = [], RestoreIds = [], Turn } = now;
@@ -71,6 +71,13 @@ function withDataOf(earlier: StoredRecord, current: StoredRecord, id: string): S
 	]);
 }
 
+/** Returns the `current` of {@link withDataOf} for a key without a record: `earlier`, with the messages sent since. Pure. */
+export function standInFor(earlier: StoredRecord, placeholder: StoredMeta | undefined): StoredRecord {
+	const { MessageIds = [] } = earlier.Meta;
+	const unseen = (placeholder?.Inbox ?? []).filter(({ Id }) => !isAmong(Id, MessageIds));
+	return withInbox(earlier, unseen);
+}
+
 /** The restore's transform. Idempotent, because the record remembers the restore's id. Pure. */
 function decide(
 	value: unknown,
@@ -88,11 +95,7 @@ function decide(
 		const record = deliver?.(merged) ?? merged;
 		return { write: record, restored: { record, isRepeated: false, replaced, took } };
 	};
-	if (shape.kind === "nothing") {
-		const { MessageIds = [] } = snapshot.record.Meta;
-		const unseen = (shape.placeholder?.Inbox ?? []).filter(({ Id }) => !isAmong(Id, MessageIds));
-		return over(withInbox(snapshot.record, unseen));
-	}
+	if (shape.kind === "nothing") return over(standInFor(snapshot.record, shape.placeholder));
 	const admission = admissionOf(
 		value,
 		heldTime,

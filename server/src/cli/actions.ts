@@ -136,16 +136,17 @@ function checkSendable(look: Look, toHandler: boolean): void {
 	);
 }
 
-/** Reads the record that a send is for. Throws if `who` has none, and seems to be a file that lacks its `--from`. */
+/** Reads the record that a send is for. Suggests `--from` if `who` has none, and seems to be a file. */
 async function lookAtRecipient(desk: Desk, request: Request, who: Target["who"], messageId?: string): Promise<Look> {
 	const looking = desk.look(who, { messageId });
 	if (request.from !== undefined || request.create === true || !LIST_FILE.test(String(who))) return looking;
-	const advice = `nothing was sent: "${who}" looks like a file. To send to the players in it, put --from before its name`;
+	const advice = `"${who}" looks like a file. To send to the players in it, put --from before its name`;
 	const look = await looking.catch((error: unknown) => {
 		// A file's path can be too long for a key.
 		throw error instanceof DeskError && error.type === "invalid_key" ? new DeskError(error.type, advice) : error;
 	});
-	if (look.kind === "nothing" && look.usedAt === undefined) throw new DeskError("not_found", advice);
+	// Only warn, since the name may be a new key of the game.
+	if (look.kind === "nothing") process.emitWarning(advice, "BatonWarning");
 	return look;
 }
 

@@ -25,19 +25,18 @@ test("send suggests --from for a file's name, unless that is a key", () =>
 	DeskScene.during(built, async (scene) => {
 		for (const [file, type] of [
 			["victims.csv", "not_found"],
-			["outage-17.CSV", "not_found"],
 			[`${"folder/".repeat(8)}victims.csv`, "invalid_key"],
 		] as const) {
 			const { code, output } = await scene.baton("send", file, "grant", "500", "--yes", "--json");
 			assert.equal(code, 1, output);
-			assert.match(output, new RegExp(`"type":"${type}".*put --from before its name`));
-			assert.doesNotMatch(output, /--create/);
+			assert.match(output, new RegExp(`"type":"${type}"`));
+			assert.match(output, /put --from before its name/);
 		}
-		assert.equal(await scene.read("outage-17.CSV"), "");
+		assert.match((await scene.baton("send", "outage-17.CSV", "grant", "500")).output, /put --from before/);
 
 		await scene.put("old.csv", '{"Data":{},"Meta":{"Turn":1,"Migrations":[]}}');
 		for (const [key, ...flags] of [["old.csv"], ["new.csv", "--create"]] as const) {
-			await scene.baton("send", key, "grant", "500", "--yes", ...flags);
+			assert.doesNotMatch((await scene.baton("send", key, "grant", "500", "--yes", ...flags)).output, /--from/);
 			assert.match(await scene.read(key), /"Value":500/);
 		}
 	}));
