@@ -258,7 +258,7 @@ export class DriverParts<T extends object> {
 		this.autosave.stop();
 		this.copies.detach();
 		for (const slot of this.slots.all()) slot.load?.wake();
-		platform.task.spawn(() => this.closeLockless(deadline - SHUTDOWN.pause));
+		platform.task.spawn(() => this.closeLockless(deadline));
 		this.slots.waitUntilEmpty(deadline - SHUTDOWN.release);
 		this.lockless.waitUntilEmpty(deadline - SHUTDOWN.release);
 		for (const session of this.slots.sessions()) session.cut();
@@ -301,9 +301,14 @@ export class DriverParts<T extends object> {
 	private closeLockless(deadline: number): void {
 		const { lockless, server } = this;
 		const sessions: ReadonlyArray<ClosingSession> = server.isClosing() ? server.sessions() : this.slots.sessions();
-		const delayed = sessions.filter((session) => session.hasDelayedHandlers());
-		if (!delayed.isEmpty()) lockless.flush();
-		for (const session of delayed) session.changes.until(() => !session.hasDelayedHandlers(), deadline);
+		const { clock } = this.context.store.platform;
+		for (const session of sessions) {
+			while (session.hasDelayedHandlers() && clock() < deadline) {
+				// The commit may outlast the server, so do not leave any updates for the final flush.
+				lockless.flush();
+				session.changes.wait(SHUTDOWN.flush);
+			}
+		}
 		lockless.startClosing();
 	}
 }

@@ -289,6 +289,8 @@ export const SHUTDOWN = {
 	commits: COMMITS,
 	/** How long a shutdown waits for escrow requests. The players' next servers settle the rest. */
 	escrows: 10,
+	/** The interval between flushes while lockless keys stay open for a delayed `onReleasing` handler (rule 7.5). */
+	flush: 1,
 	/** The longest delay between retries during a shutdown. */
 	pause: 4,
 };

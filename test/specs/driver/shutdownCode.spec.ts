@@ -211,7 +211,7 @@ export = () => {
 		});
 	});
 
-	for (const outage of [2, 13, 19, 100]) {
+	for (const outage of [2, 13, 23, 100]) {
 		it(`rule 7.5: lockless keys wait for a handler behind a trade that is stuck for ${outage} s`, () => {
 			inArena((arena, world) => {
 				const { players, guild } = arena;
