@@ -118,6 +118,12 @@ export function playOutage(world: World, plan: OutageCase, setup: OutageSetup): 
 	const { trouble, event, troubleSeconds, players, pace } = plan;
 	const second = world.startServer();
 	const secondStore = second.run(() => setup.second(second));
+	// A drop-in's heartbeat starts with its first load, and this case is about servers that already have one.
+	if (trouble === "MemoryStore full later") {
+		const visitor = second.join(players + 1);
+		second.run(() => secondStore.load(visitor));
+		second.leave(visitor);
+	}
 	if (trouble === "MemoryStore full before the server starts") fillMemory(world);
 	const first = world.startServer();
 	for (const user of $range(1, players)) first.join(user);
