@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { gameCallsOf, SHUTDOWN_CURE } from "../util/gameCalls";
 import { gameLine, UNKNOWN_LINE } from "../util/gameLine";
 import { logWarning } from "../util/warnings";
 
@@ -32,10 +33,15 @@ export class Refusals {
 			told.add(kind);
 			const line = gameLine();
 			const place = line !== UNKNOWN_LINE ? ` at ${line}` : "";
+			const isClosed = cause.type === "released" || cause.type === "profile_closed";
+			const why =
+				isClosed && gameCallsOf(platform).isTooLate
+					? `the shutdown has closed "${cause.key}" in store "${this.store}". ${SHUTDOWN_CURE}`
+					: cause.message;
 			logWarning(
 				platform,
 				"edit_rejected",
-				`Baton: an edit${place} was rejected, so its change was discarded: ${cause.message}`,
+				`Baton: an edit${place} was rejected, so its change was discarded: ${why}`,
 				cause,
 			);
 		}

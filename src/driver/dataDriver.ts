@@ -20,6 +20,7 @@ import { TransactionOptions, TransactionOutcome } from "../transaction/options";
 import { positional } from "../transaction/positional";
 import { checkColon } from "../util/callStyle";
 import { runOutside, stayOutside } from "../util/deciding";
+import { gameCallsOf } from "../util/gameCalls";
 import { inOwnThread } from "../util/ownThread";
 import { Signal, BatonSignal } from "../util/signal";
 import { SHUTDOWN } from "../util/timing";
@@ -129,7 +130,7 @@ export class DataDriver<T extends object> {
 		this.slips.expectAttach(
 			() =>
 				this.sessions === undefined &&
-				!parts.context.isClosed &&
+				!parts.context.isClosing &&
 				(this.readySignal.isHeard() || this.observers.isHeard()),
 		);
 	}
@@ -147,8 +148,7 @@ export class DataDriver<T extends object> {
 			error(`Baton: driver "${this.name}" is attached already; call attach only once`, 2);
 		// A script that starts late cannot know that the server is shutting down, so attach without loading instead of
 		// throwing.
-		if (this.server.isClosing()) this.parts.context.isClosed = true;
-		else if (this.parts.context.isClosed)
+		if (this.parts.context.isClosing && !this.server.isClosing())
 			error(`Baton: driver "${this.name}" is closed and cannot be attached; create a new driver`, 2);
 		this.kernel = kernel;
 		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
@@ -157,7 +157,7 @@ export class DataDriver<T extends object> {
 			this.begin();
 			this.parts.link.start(kernel.scheduler);
 			heedRestarts(this.parts.context, this.parts.slots);
-			if (!this.parts.context.isClosed) this.parts.copies.attach();
+			if (!this.parts.context.isClosing) this.parts.copies.attach();
 			this.sessions = new PlayerSessions(this.parts, kernel, this.readySignal, this.failedSignal, this.observers);
 			this.sessions.start();
 		});
@@ -441,8 +441,9 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Saves and releases all profiles, and refuses later loads and sends. Baton calls this automatically at shutdown.
-	 * Yields for up to 28 s, and is safe to call again. After it succeeds, you can create another driver with the same name.
+	 * Saves and releases all profiles, and refuses later loads and `message.send` calls. Baton calls this automatically
+	 * at shutdown. Yields for up to 28 s, and is safe to call again. After it succeeds, you can create another driver
+	 * with the same name.
 	 *
 	 * Errors: `roblox`, listing the keys that were not released in time. Baton keeps retrying while the server runs.
 	 */
@@ -453,7 +454,9 @@ export class DataDriver<T extends object> {
 			if (closed.success) this.server.leave(this.closeBy, this.parts.context.trades.mayLand());
 			return closed;
 		};
-		return runOutside(this.platform, "driver.close", () => inOwnThread(this.platform, close));
+		return runOutside(this.platform, "driver.close", () =>
+			gameCallsOf(this.platform).track(() => inOwnThread(this.platform, close)),
+		);
 	}
 
 	/**

@@ -237,6 +237,9 @@ export class DriverParts<T extends object> {
 		this.follower?.close();
 		for (const { writes } of this.slots.sessions()) writes.queue.close();
 		this.lockless.hurry();
+		// Lockless updates are in no log, so save them before the game's shutdown code can use up the request budget.
+		// Deferred, to include the edits with which that code begins.
+		this.context.store.platform.task.defer(() => this.lockless.flush());
 	}
 
 	/** Starts the release of every session, which runs the game's `onReleasing` handlers. Does not yield. */
@@ -246,8 +249,8 @@ export class DriverParts<T extends object> {
 	}
 
 	/**
-	 * Releases all profiles, refuses further loads and sends, and yields until pending work is done or
-	 * until `deadline` on the platform's clock. Errors: `roblox`.
+	 * Releases all profiles, refuses further loads and sends, and yields until pending work is done or until `deadline`
+	 * on the platform's clock. Errors: `roblox`.
 	 */
 	public closeBy(deadline: number): Result<undefined> {
 		const { name, platform } = this.context.store;

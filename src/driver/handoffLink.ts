@@ -12,6 +12,7 @@ import { KeySlots } from "../session/keySlots";
 import { dataStoreLogUsersOf } from "../tails/logStore";
 import { inOwnThread } from "../util/ownThread";
 import { HEARTBEAT } from "../util/timing";
+import { logWarning } from "../util/warnings";
 import { MessageLink } from "./messageLink";
 import { DriverSettings } from "./options";
 import { ReleaseRequests } from "./releaseRequests";
@@ -50,8 +51,16 @@ export class HandoffLink<T extends object> {
 	 * it is known to be the server's only driver for that store. Does not yield.
 	 */
 	public enter(): void {
-		const { context, settings } = this.parts;
+		const { context, settings, server } = this.parts;
 		if (settings.logStore === "dataStore") dataStoreLogUsersOf(context.store.platform).add("DataDriver");
+		if (typeIs(settings.handoff, "table")) server.offerHandoff(settings.handoff);
+		// A closed driver of this store would clear this one's locks, since it has no session for them.
+		for (const handoff of server.handoffs) internalsOf(handoff).drivers.remove(context.store.place);
+		this.registerForRecovery();
+	}
+
+	private registerForRecovery(): void {
+		const { context } = this.parts;
 		// An in-memory store lacks other servers' records, so a sweep would discard their logged changes as recovered.
 		if (!context.store.traits.isShared) return;
 		const { peers, sweep } = internalsOf(context.observer!);
@@ -67,7 +76,8 @@ export class HandoffLink<T extends object> {
 	 */
 	public start(scheduler?: SchedulerLike): void {
 		const { context, server } = this.parts;
-		if (context.isClosed) return;
+		// A crash loses an in-memory store anyway, so its loads make no requests.
+		if (context.isClosed || (scheduler === undefined && !context.store.traits.isShared)) return;
 		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
 		// destroyed.
 		inOwnThread(context.store.platform, () => {
@@ -90,8 +100,17 @@ export class HandoffLink<T extends object> {
 			platform.jobId !== "" &&
 			backend !== "Memory" &&
 			!platform.isStudio;
-		const used = given ?? (isOn ? Handoff.shared(platform, platform.jobId) : undefined);
-		if (used === undefined) return;
+		const wanted = given ?? (isOn ? Handoff.shared(platform, platform.jobId) : undefined);
+		if (wanted === undefined) return;
+		const used = this.parts.server.offerHandoff(wanted);
+		if (given !== undefined && used !== given) {
+			const text =
+				`Baton: driver "${context.store.name}" ignores its option handoff, because another driver already ` +
+				"uses a Handoff with that jobId. Give all drivers the same one";
+			logWarning(platform, "handoff_ignored", text, { store: context.store.name });
+		}
+		context.observer = used;
+		this.registerForRecovery();
 		const { tails, sweep, requests } = internalsOf(used);
 		context.handoff = used;
 		if (this.parts.settings.tails !== false) {

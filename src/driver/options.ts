@@ -132,9 +132,8 @@ export interface DriverOptions<T extends object> {
 	/** Seconds added to `lockTtlSeconds` to allow for differences between clocks. Default: 60. */
 	readonly lockSkewSeconds?: number;
 	/**
-	 * Whether a server asks the lock's holder to release the data that it wants to load. Pass `false` to disable it, or your
-	 * own {@link Handoff}. Default: enabled on a live server, unless the driver stores records in memory or has a
-	 * `jobId`.
+	 * Whether a load that waits for a lock asks its holder to release it. Pass `false` to disable it, or your own
+	 * {@link Handoff}. Default: enabled on a live server, unless the driver stores records in memory or has a `jobId`.
 	 */
 	readonly handoff?: boolean | Handoff;
 	/**

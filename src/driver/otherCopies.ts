@@ -36,7 +36,7 @@ export class OtherCopies {
 		this.onDetach = undefined;
 	}
 
-	/** Records that this driver has `key` open, or without one, all players. Call the returned function once it has not. */
+	/** Records that this driver has `key` open, or all players if it is omitted. The returned function undoes that. */
 	public open(key?: string): (() => void) | undefined {
 		const { platform, place, name: store } = this.store;
 		const { attributes } = platform;
@@ -51,9 +51,9 @@ export class OtherCopies {
 		if (add(1) > 1) {
 			const what = key !== undefined ? `"${key}" in store "${store}"` : `the players of store "${store}"`;
 			const text =
-				`Baton: two copies of Baton on this server open ${what}, so players are kicked or loads fail. A script ` +
-				"under an Actor gets its own copy of every module that it requires, and a package may include one. " +
-				"Attach and load in one copy only; the others can send messages and peek";
+				`Baton: two copies of Baton on this server open ${what}, so players are kicked or loads fail. ` +
+				"A script under an Actor gets its own copy of every module that it requires, and a package may " +
+				"include one. Attach and load in one copy only; the others can send messages and peek";
 			warnOnce(platform, "second_copy", text, { store, key }, `second copy of ${place}`);
 		}
 		return () => add(-1);

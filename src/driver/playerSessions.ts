@@ -83,8 +83,8 @@ export class PlayerSessions<T extends object> {
 		if (open !== undefined) return ok(open);
 		const stay = this.stays.get(player) ?? this.begin(player);
 		if (stay === undefined) {
-			const { isClosed } = this.parts.context;
-			return err(isClosed && isHere(player) ? this.closedError(player) : this.leftError(player));
+			const { isClosing } = this.parts.context;
+			return err(isClosing && isHere(player) ? this.closedError(player) : this.leftError(player));
 		}
 		const loaded = stay.loaded.wait()!;
 		if (!loaded.success) return loaded;
@@ -121,7 +121,7 @@ export class PlayerSessions<T extends object> {
 			if (stay.strandedBy !== failure) return;
 			stay.strandedBy = undefined;
 			const { context, opener } = this.parts;
-			if (!stay.present || context.isClosed || opener.active(stay.key) !== undefined) return;
+			if (!stay.present || context.isClosing || opener.active(stay.key) !== undefined) return;
 			logWarning(
 				this.platform,
 				"reacquire_failed",
@@ -168,7 +168,7 @@ export class PlayerSessions<T extends object> {
 	}
 
 	private begin(player: Player, announced = false): Stay<T> | undefined {
-		if (this.parts.context.isClosed || this.departed.has(player) || !isHere(player)) return undefined;
+		if (this.parts.context.isClosing || this.departed.has(player) || !isHere(player)) return undefined;
 		// If the user left and rejoined in one frame, process the deferred leave first.
 		const leaver = this.byUser.get(player.UserId);
 		if (leaver !== undefined && this.departed.has(leaver.player))

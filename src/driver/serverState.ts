@@ -1,6 +1,7 @@
-import { Handoff } from "../handoff/handoff";
+import { Handoff, internalsOf } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
 import { Session } from "../session/session";
+import { gameCallsOf } from "../util/gameCalls";
 import { runAll } from "../util/parallel";
 import { perPlatform } from "../util/perPlatform";
 import { SHUTDOWN } from "../util/timing";
@@ -54,7 +55,9 @@ export class ServerState {
 	private drivers: ReadonlyArray<Entry> = [];
 	/** Whether a write of a driver that the game has closed was never answered, and may land yet. */
 	private mayLand = false;
-	private readonly handoffs = new Array<Handoff>();
+	/** The handoffs that drivers have started. They are closed after the last driver. */
+	public readonly handoffs = new Array<Handoff>();
+	private readonly handoffByJobId = new Map<string, Handoff>();
 	private readonly closingHandlers = new Array<() => void>();
 	private kernel?: Kernel;
 	private bound = false;
@@ -70,7 +73,7 @@ export class ServerState {
 		this.jobId = platform.jobId !== "" ? platform.jobId : platform.http.GenerateGUID(false);
 	}
 
-	/** Registers a driver. Returns false if its store already has one. If the others have begun to close, closes it too. */
+	/** Registers a driver. Returns false if its store already has one. After the grace period, closes it at once. */
 	public enter(place: string | undefined, closeBy: CloseBy, sessions?: Sessions): boolean {
 		if (place !== undefined && this.drivers.some((other) => other.place === place)) return false;
 		this.drivers = [...this.drivers, { place, closeBy, sessions }];
@@ -113,7 +116,18 @@ export class ServerState {
 		return this.kernel;
 	}
 
-	/** A handoff that drivers of this server use; it is closed after the last of them. */
+	/**
+	 * Returns the handoff that drivers use for the JobId of `handoff`: the first that was offered, unless it has stopped.
+	 * Two with one JobId would overwrite each other's log. Does not yield.
+	 */
+	public offerHandoff(handoff: Handoff): Handoff {
+		const first = this.handoffByJobId.get(handoff.jobId);
+		if (first !== undefined && !internalsOf(first).isStopped) return first;
+		this.handoffByJobId.set(handoff.jobId, handoff);
+		return handoff;
+	}
+
+	/** Records that a driver has started `handoff`. */
 	public useHandoff(handoff: Handoff): void {
 		if (!this.handoffs.includes(handoff)) this.handoffs.push(handoff);
 	}
@@ -165,6 +179,7 @@ export class ServerState {
 				playing.map(({ profile }) => profile),
 			);
 		}
+		gameCallsOf(platform).isTooLate = true;
 		// End all sessions first, since the game's handlers may still send, or edit a lockless profile of any driver.
 		for (const { sessions } of this.drivers) sessions?.end();
 		const deadline = began + SHUTDOWN.drivers;

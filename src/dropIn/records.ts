@@ -97,7 +97,7 @@ export class Records {
 		const id = library.platform.http.GenerateGUID(false).sub(1, POST_ID_LENGTH);
 		const hasLanded = ({ CKPosted }: RawRecord): boolean => CKPosted?.includes(id) === true;
 		let isHeld = true;
-		return this.retrying(key, () => {
+		const attempt = (): GlobalUpdates | "again" | undefined => {
 			if (isHeld) earlierChangesOf(library.platform).awaitWritten();
 			isHeld = false;
 			const answer = library.track(() => {
@@ -117,7 +117,8 @@ export class Records {
 			if (!hasLanded(after)) return core.settle(key) ? "again" : undefined;
 			this.tellHolder(key, before);
 			return updatesOf(after);
-		});
+		};
+		return this.retrying(key, attempt, () => this.driver.isClosed);
 	}
 
 	/** Appends global updates, which have no ids yet. Returns true if they are stored. */
@@ -265,8 +266,12 @@ export class Records {
 		else this.driver.core.nudge(record);
 	}
 
-	/** Calls `attempt` at least once, and retries while it returns `again`, until the server closes. */
-	private retrying<R>(key: string, attempt: () => R | "again"): R | undefined {
+	/** Calls `attempt` at least once, and retries while it returns `again`, until `isCancelled` returns true. */
+	private retrying<R>(
+		key: string,
+		attempt: () => R | "again",
+		isCancelled = (): boolean => this.driver.library.isClosing,
+	): R | undefined {
 		const { library } = this.driver;
 		const tryOnce = (): Result<R> => {
 			this.awaitOwnRelease(key);
@@ -275,7 +280,7 @@ export class Records {
 				? ok(result)
 				: err(new BatonError("roblox", "Baton: the DataStore has not responded; try again later"));
 		};
-		const terms = { isCancelled: () => library.isClosing, changes: library.changes };
+		const terms = { isCancelled, changes: library.changes };
 		const answer = inOwnThread(library.platform, () => retried(library.platform, RETRY, tryOnce, terms));
 		return answer.success ? answer.value : undefined;
 	}

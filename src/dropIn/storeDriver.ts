@@ -65,6 +65,7 @@ export class StoreDriver {
 			onUnfinished: (key) => this.sessions.get(key)?.abandon(),
 			endSessions: () => {
 				this.isClosed = true;
+				library.changes.tell();
 				for (const session of this.sortedSessions()) session.finish("Shutdown");
 			},
 			beforeClose: () => {

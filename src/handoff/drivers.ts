@@ -42,7 +42,12 @@ export class Drivers {
 
 	/** Adds a driver, and replaces any with the same name. */
 	public add(driver: HandoffDriver): void {
-		this.all = [...this.all.filter((other) => other.name !== driver.name), driver];
+		this.remove(driver.name);
+		this.all = [...this.all, driver];
+	}
+
+	public remove(name: string): void {
+		this.all = this.all.filter((driver) => driver.name !== name);
 	}
 
 	public named(name: string): HandoffDriver | undefined {

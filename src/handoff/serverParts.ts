@@ -44,7 +44,7 @@ export class ServerParts {
 	public readonly tails: HandoffTails;
 	public readonly peers: PeerTails;
 	public readonly sweep: Sweep;
-	private isStopped = false;
+	public isStopped = false;
 
 	public constructor(platform: Platform, options: HandoffOptions) {
 		const { jobId } = options;

@@ -176,7 +176,10 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	// For transactions.
 
 	public closedError(): BatonError | undefined {
-		return this.active ? undefined : closedProfile(this.context.store.name, this.key);
+		const { store, isClosed } = this.context;
+		// A closed driver keeps a key open only for delayed `onReleasing` handlers. Other edits close with its sends.
+		const isOpen = this.active && (!isClosed || gameCallsOf(store.platform).releasingHandlers > 0);
+		return isOpen ? undefined : closedProfile(store.name, this.key);
 	}
 
 	/** Returns an error if a transaction cannot start. Throws inside an update's function. */

@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { gameCallsOf, SHUTDOWN_CURE } from "../util/gameCalls";
 import { warnOnce } from "../util/warnings";
 
 /**
@@ -7,9 +8,8 @@ import { warnOnce } from "../util/warnings";
  * since the game may have paid for the message and few check the result. Does not yield.
  */
 export function refuseLateSend(platform: Platform, store: string, key: string): BatonError {
-	const message =
-		`Baton: a message to "${key}" was not sent: store "${store}" is closing. Send before driver.close(). ` +
-		"In BindToClose, start at once, and do not yield between sends";
+	const cure = gameCallsOf(platform).isTooLate ? SHUTDOWN_CURE : "Send before driver.close()";
+	const message = `Baton: a message to "${key}" was not sent: store "${store}" is closing. ${cure}`;
 	warnOnce(platform, "send_after_close", message, { store, key });
 	return new BatonError("profile_closed", message, { store, key });
 }

@@ -314,8 +314,8 @@ export class Outbox<T extends object> {
 			return ok({ id: waiting?.Id ?? sent, outcome, record });
 		}
 		const message =
-			`Baton: a message to "${key}" in store "${store}" was not sent: its inbox is full. Sending ` +
-			"works again after the player's next visit, which applies the waiting messages.";
+			`Baton: a message to "${key}" in store "${store}" was not sent: its inbox is full for this ` +
+			"message. Sending works again once a visit of the player has applied the waiting messages.";
 		const full = new BatonError("inbox_full", message, { store, key });
 		return err(mayLand ? this.unanswered(key, full) : full);
 	}

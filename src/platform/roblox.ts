@@ -53,7 +53,8 @@ export function robloxPlatform(): Platform {
 		random: () => generator.NextNumber(),
 		bindToClose: (callback) => game.BindToClose(callback),
 		restartScheduled: game.ServerRestartScheduled,
-		attributes: ServerStorage,
+		// In Studio's edit mode, attributes would be saved with the place and reach its live servers.
+		attributes: RunService.IsRunning() ? ServerStorage : undefined,
 		warn: (message) => warn(message),
 	};
 	server = platform;

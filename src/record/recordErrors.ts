@@ -24,7 +24,7 @@ export function lockedElsewhere(store: string, key: string, lock: StoredLock): B
 	}
 	const message =
 		`Baton: profile is locked by another server (${lock.JobId}): "${key}" in store "${store}" was left untouched. ` +
-		`Try again once that server has released it.`;
+		`Try again once that server has released it. A load asks it to, or detects its crash, only with waitForLock.`;
 	return new BatonError("profile_locked", message, { store, key, holder: holderOf(lock) });
 }
 

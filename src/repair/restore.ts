@@ -71,7 +71,7 @@ export function withDataOf(earlier: StoredRecord, current: StoredRecord, id: str
 	]);
 }
 
-/** Returns the `current` of {@link withDataOf} for a key without a record: `earlier`, with the messages sent since. Pure. */
+/** Returns what a restore replaces if the key has no record: `earlier`, with the messages sent since. Pure. */
 export function standInFor(earlier: StoredRecord, placeholder: StoredMeta | undefined): StoredRecord {
 	const { MessageIds = [] } = earlier.Meta;
 	const unseen = (placeholder?.Inbox ?? []).filter(({ Id }) => !isAmong(Id, MessageIds));

@@ -424,7 +424,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public runReleasingHandlers(): void {
 		const { platform } = this.session.context.store;
 		for (const handler of this.releasingHandlers) {
+			gameCallsOf(platform).releasingHandlers += 1;
 			const ran = noYield(() => handler(this), platform.task.cancel);
+			gameCallsOf(platform).releasingHandlers -= 1;
 			if (ran.ok) continue;
 			const what = ran.yielded
 				? "yielded, so the rest of it did not run. It must not yield"

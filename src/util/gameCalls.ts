@@ -1,8 +1,15 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "./perPlatform";
 
+/** The fix in warnings of an edit or send that came too late in a shutdown. */
+export const SHUTDOWN_CURE = "In BindToClose, wait for nothing but sends, saves and commits, and finish within 10 s";
+
 /** Tracks the game's running sends, saves and commits, so that a shutdown can let the game continue after them. */
 export class GameCalls {
+	/** True once a shutdown has stopped waiting for the game, and closes the drivers. */
+	public isTooLate = false;
+	/** The number of `onReleasing` handlers that are running. They may still edit lockless profiles (rule 7.5). */
+	public releasingHandlers = 0;
 	/** The threads that wait for a call. Weak, because a thread that the game cancels never returns from its call. */
 	private readonly callers = setmetatable(new Set<thread>(), { __mode: "k" });
 	private endedAt = -math.huge;

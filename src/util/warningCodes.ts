@@ -257,6 +257,12 @@ const SESSIONS = {
 	 */
 	second_copy: "error",
 	/**
+	 * A driver has its own `handoff`, but another driver already uses one with the same `jobId`, perhaps the default.
+	 * Two would overwrite each other's log, so both drivers use the first.
+	 * @fix Give all drivers the same `Handoff`, or create the driver that has it before any other driver loads.
+	 */
+	handoff_ignored: "warning",
+	/**
 	 * Roblox rejected `BindToClose`, as it may in a Luau execution task, so the end of this server counts as a crash.
 	 * The same holds in Studio's command bar, without this warning.
 	 * @fix Call `driver.close()`, or end each session.

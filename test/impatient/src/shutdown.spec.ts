@@ -6,26 +6,40 @@ interface Arena {
 	readonly bets: ReadonlyArray<{ readonly userId: number; readonly coins: number }>;
 }
 
+interface Sample {
+	readonly openArena: (key: string) => Profile<Arena> | undefined;
+}
+
+function start(cloud: Cloud, language: string) {
+	const server = cloud.startServer({ scripts: false });
+	const { openArena } = server.require<Sample>(`ServerScriptService/Game/whole/${language}/shutdown`);
+	return { server, arena: server.run(() => openArena("Arena_1"))! };
+}
+
 export = () => {
 	for (const language of ["ts", "luau"]) {
-		for (const count of [3, 30]) {
-			it(`${language}: the shutdown sample refunds or keeps each of ${count} bets`, () => {
+		for (const event of ["shutdown", "crash"] as const) {
+			it(`${language}: the shutdown sample refunds each of 30 bets once after a ${event}`, () => {
 				const cloud = new Cloud();
-				const server = cloud.startServer({ scripts: false });
-				const path = `ServerScriptService/Game/whole/${language}/shutdown`;
-				const { arena } = server.require<{ readonly arena: Profile<Arena> }>(path);
-				const bets = new Array<number>(count, 0).map((_, index) => ({ userId: index + 1, coins: 10 }));
+				const { server, arena } = start(cloud, language);
+				const bets = new Array<number>(30, 0).map((_, index) => ({ userId: index + 1, coins: 10 }));
 				server.run(() => arena.set("bets", bets));
-				server.shutdown();
+				cloud.wait(5);
+				if (event === "shutdown") server.shutdown();
+				else {
+					cloud.expectWarning("lock_taken");
+					server.crash();
+				}
+				const { closedAt, bets: left } = start(cloud, language).arena.data;
+				cloud.wait(10);
 
-				const stored = cloud.store("Arenas").get<{ readonly Data: Arena }>("Arena_1")!.Data;
 				const refunded = bets.filter(({ userId }) => {
 					const record = cloud.store("PlayerData").get<{ Data: { coins: number } }>(`Player_${userId}`);
 					return record?.Data.coins === 10;
 				});
-				expect(stored.closedAt > 0).to.equal(true);
-				expect(refunded.size() >= 3).to.equal(true);
-				expect(refunded.size() + stored.bets.size()).to.equal(count);
+				expect(refunded.size()).to.equal(30);
+				expect(left.size()).to.equal(0);
+				expect(closedAt > 0).to.equal(event === "shutdown");
 			});
 		}
 	}

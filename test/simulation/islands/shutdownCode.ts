@@ -30,8 +30,8 @@ export function payRefunds(
 		const isTaken = host.edit(pot);
 		const sent = host.send(recipients[random.integer(0, recipients.size() - 1)]);
 		const isRefused = !sent.success && sent.error.type === "profile_closed";
-		// A failing commit may close an island, and keeps the guild open for the handlers that wait for it (rule 7.5).
-		if (staysOpen && isTaken === isRefused && !(hasCommit && (pot !== GUILD || isTaken)))
+		// A failing commit may close an island.
+		if (staysOpen && isTaken === isRefused && !(hasCommit && pot !== GUILD))
 			findings.broken(pot, isTaken ? "a send is refused after its edit" : "a send follows a rejected edit");
 		if (isRefused && !hasPaused && seconds < GRACE_SECONDS)
 			findings.broken(pot, `a send is refused ${seconds} s into the shutdown`);

@@ -6,6 +6,10 @@ import { create } from "../../../src/dropIn/profileStore";
 import { expectText, must, same } from "../assertions";
 import { Coins, Game, KEY, STORE, USER } from "../game";
 
+type Library = typeof import("../../../src");
+
+const LIBRARY = "ServerScriptService/Baton/src";
+
 /** Plays two copies of Baton on one server. They share only the attributes, as under an Actor. */
 function withCopies(
 	body: (first: Game, second: Game, attributes: Map<string, number | undefined>) => void,
@@ -94,13 +98,20 @@ export = () => {
 		const cloud = new Cloud({ services: "fast" });
 		cloud.expectWarning("second_copy");
 		const server = cloud.startServer({ scripts: false });
-		const { DataDriver, robloxPlatform } = server.require<typeof import("../../../src")>(
-			"ServerScriptService/Baton/src",
-		);
+		const { DataDriver, robloxPlatform } = server.require<Library>(LIBRARY);
 		server.run(() => {
 			for (const platform of [robloxPlatform(), { ...robloxPlatform(), shared: new Map<unknown, object>() }])
 				new DataDriver({ name: STORE, defaults: {}, platform }).attach();
 		});
 		expectText(server.server.warnings.join(), "[second_copy]");
+	});
+
+	it("Studio's edit mode gets no attributes, since they would be saved with the place", () => {
+		const server = new Cloud().startServer({
+			scripts: false,
+			services: { RunService: { IsRunning: () => false } },
+		});
+		const { robloxPlatform } = server.require<Library>(LIBRARY);
+		same(server.run(robloxPlatform).attributes, undefined, "the attributes");
 	});
 };

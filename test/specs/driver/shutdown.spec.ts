@@ -42,7 +42,8 @@ function startLate(lobby: Game, makeDriver: () => DataDriver<Coins>): void {
 	let name: string | undefined;
 	// The server has to live on for as long as the game starts.
 	server.platform.bindToClose(() => server.platform.task.wait(10));
-	world.after(1, () =>
+	// By then the shutdown has stopped waiting for the player to leave.
+	world.after(2, () =>
 		server.spawn(() => {
 			const driver = makeDriver();
 			name = driver.name;

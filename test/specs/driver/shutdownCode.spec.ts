@@ -108,6 +108,7 @@ export = () => {
 		saveAll: ({ island, islands }) => island.increment("coins", 1) && islands.driver.saveAll(),
 		"a release": ({ islands }) => islands.driver.get("A")!.release(),
 		"a lockless close": ({ guild }) => guild.increment("coins", 1) && guild.close(),
+		"driver.close": ({ guild, guilds }) => guild.increment("coins", 1) && guilds.driver.close(),
 		"a trade": ({ island, islands }) => trade(island, islands.driver.get("A")!, () => [{ coins: 1 }, { coins: 1 }]),
 		"a transaction": ({ guild }) => transaction([guild], (ctx) => ctx.set(guild, { coins: 1 })),
 	};
@@ -149,6 +150,38 @@ export = () => {
 		});
 	}
 
+	it("rule 7.4: a stuck trade does not keep a lockless pot open after sends have closed", () => {
+		const body = (arena: Arena, world: World): void => {
+			const { players, guild } = arena;
+			const [a, b] = [players.join(1).profile, players.join(2).profile];
+			players.run(() => guild.increment("coins", 100));
+			players.fault({ key: b.key, effect: "failBefore", until: world.now() + 16 });
+			players.start(() => trade(a, b, () => [{ coins: 1 }, { coins: 1 }]));
+			players.earn(b, 1);
+			arena.close(() => {
+				for (const index of $range(0, 99))
+					if (guild.increment("coins", -1).success) arena.refund.send(REFUNDED + index, 1);
+			});
+			same(arena.guilds.coins(GUILD)! + arena.refunded(100), 100, "all coins");
+		};
+		inArena(body, { profile: "live" });
+	});
+
+	it("an attach in BindToClose loads no player, and leaves the driver open", () => {
+		inArena((arena, world) => {
+			const { islands, island } = arena;
+			const tip = islands.run(() => islands.driver.message("tip", ({ coins }) => ({ coins: coins + 1 })));
+			islands.server.join(1);
+			arena.close(() => {
+				islands.driver.attach();
+				island.increment("coins", -1);
+				tip.send("Other", undefined);
+			}, "closeOnly");
+			same(islands.coins(ISLAND)! + (islands.coins("Other") ?? 0), 0, "all coins");
+			same(world.trace.count({ store: "Islands", key: "Player_1" }), 0, "the requests for the player");
+		});
+	});
+
 	it("a player who leaves is released while the game still sends", () => {
 		inArena((arena, world) => {
 			const { players } = arena;
@@ -175,6 +208,34 @@ export = () => {
 			arena.close();
 			same(isHeld, false, "whether the island is still locked");
 		});
+	});
+
+	it("an edit after a pause warns of the shutdown", () => {
+		inArena((arena) => {
+			arena.close(() => {
+				arena.wait(0.2);
+				arena.island.set("coins", 40);
+				arena.guild.increment("coins", 1);
+			});
+			const { warnings } = arena.players.server;
+			expectText(warnings[0], `the shutdown has closed "${ISLAND}"`, "BindToClose", "[edit_rejected]");
+			expectText(warnings[1], `the shutdown has closed "${GUILD}"`, "BindToClose", "[edit_rejected]");
+		});
+	});
+
+	it("lockless updates are saved before the game's transaction uses up the request budget", () => {
+		const body = (arena: Arena): void => {
+			const { island, guild, refund } = arena;
+			arena.close(() => {
+				guild.increment("coins", 3);
+				transaction([island], (ctx) => {
+					ctx.set(island, { coins: 1 });
+					for (const index of $range(0, 99)) ctx.send(refund, REFUNDED + index, 1);
+				});
+			});
+			same(arena.guilds.coins(GUILD), 3, "the guild");
+		};
+		inArena(body, { profile: "live" });
 	});
 
 	it("a send after a pause, or after driver.close, is refused with a warning", () => {
@@ -257,12 +318,13 @@ export = () => {
 	}
 
 	describe("beside a driver, a drop-in", () => {
-		it("sends until the drivers close, and then refuses with a warning", () => {
+		it("sends and retries until the drivers close, and then refuses with a warning", () => {
 			simulate({ profile: "live" }, (world) => {
 				const { server, store } = new Lobby(world);
 				const islands = new Game(world, { on: server });
 				world.store(STORE).set(ISLAND, recordOf(100));
 				const island = islands.load(ISLAND);
+				world.faults.add({ service: "DataStore", key: "a", effect: "loseAnswer", count: 1 });
 				let sent = 0;
 				server.platform.bindToClose(() => {
 					for (const _ of $range(1, 100)) {

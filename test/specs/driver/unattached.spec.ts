@@ -1,4 +1,4 @@
-import { Handoff, Kernel } from "../../../src";
+import { Handoff, Kernel, memoryBackend } from "../../../src";
 import { plainKernel } from "../../../src/driver/kernel";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
@@ -147,6 +147,51 @@ export = () => {
 			});
 			world.wait(10);
 			same(jobs.size(), 3, "the heartbeats on the game's scheduler");
+		});
+	});
+
+	for (const isLoadedFirst of [false, true]) {
+		it(`it shares one log with a driver that has its own Handoff (loaded first: ${isLoadedFirst})`, () => {
+			simulate({}, (world) => {
+				const islands = islandsOf(world);
+				const { server } = islands;
+				if (isLoadedFirst) islands.load(ISLAND);
+				const handoff = server.run(() => new Handoff(server.platform, { jobId: server.jobId }));
+				const lobby = new Game(world, { on: server, driver: { handoff } });
+				const island = islands.driver.get(ISLAND) ?? islands.load(ISLAND);
+				const { profile } = lobby.attach().join();
+				for (const coins of $range(1, 10)) {
+					for (const each of [island, profile]) lobby.set(each, coins);
+					world.wait(1);
+				}
+				world.wait(4);
+				server.crash();
+				same(server.warnings.size(), lobby.warned("[handoff_ignored]"), "the warnings");
+				same(server.warnings.size(), isLoadedFirst ? 1 : 0, "the warnings of the ignored option");
+				const other = new Game(world).attach();
+				const chest = other.another("Islands").load(ISLAND, { waitForLock: true });
+				same(`${chest.data.coins} ${other.joinUntilIn().profile.data.coins}`, "10 10", "the coins");
+			});
+		});
+	}
+
+	it("once it is closed, it does not clear the locks of the next driver of its store", () => {
+		playWith({ attach: false }, (temporary, world) => {
+			temporary.load(ISLAND);
+			temporary.run(() => temporary.driver.close()).unwrap();
+			const lobby = new Game(world, { on: temporary.server, driver: { handoff: false } }).attach();
+			const { profile } = lobby.join();
+			same(new Game(world).attach().arrive().cause?.type, "profile_locked", "the join on another server");
+			lobby.set(profile, 9);
+			lobby.save(profile).unwrap();
+		});
+	});
+
+	it("a backend in memory makes no requests", () => {
+		playWith({ attach: false, driver: { backend: memoryBackend() } }, (lobby, world) => {
+			lobby.set(lobby.load(), 5);
+			world.wait(100);
+			same(world.trace.calls.size(), 0, "the requests");
 		});
 	});
 

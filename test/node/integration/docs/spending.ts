@@ -92,7 +92,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		exports: ["playerData", "openSlot", "slots"],
 		hasNoScene: true,
 	},
-	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["arena"], hasNoScene: true },
+	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["openArena"], hasNoScene: true },
 	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
 	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
 	onGranted: { page: "docs/receipts.md", has: /onGranted/, exports: ["playerData"], hasNoScene: true },
