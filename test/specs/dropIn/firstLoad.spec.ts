@@ -12,7 +12,7 @@ export = () => {
 				server.join(1);
 				server.run(() => {
 					const service = createService(server.platform).GetProfileStore("Others", template());
-					store.Mock.StartSessionAsync("a")!.Save();
+					store.Mock.StartSessionAsync("a").Save();
 					service.Mock.LoadProfileAsync("a", "ForceLoad")!.Save();
 					store.Mock.MessageAsync("b", {});
 				});
