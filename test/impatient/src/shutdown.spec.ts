@@ -25,7 +25,7 @@ export = () => {
 				const bets = new Array<number>(30, 0).map((_, index) => ({ userId: index + 1, coins: 10 }));
 				server.run(() => arena.set("bets", bets));
 				cloud.wait(5);
-				if (event === "shutdown") server.shutdown();
+				if (event === "shutdown") server.close();
 				else {
 					cloud.expectWarning("lock_taken");
 					server.crash();
