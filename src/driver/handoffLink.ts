@@ -102,11 +102,13 @@ export class HandoffLink<T extends object> {
 			!platform.isStudio;
 		const wanted = given ?? (isOn ? Handoff.shared(platform, platform.jobId) : undefined);
 		if (wanted === undefined) return;
-		const used = this.parts.server.offerHandoff(wanted);
+		// The default never runs beside the game's own Handoff of the same JobId. Two of the game's own are its choice.
+		const first = this.parts.server.offerHandoff(wanted);
+		const used = given === undefined || first === Handoff.shared(platform, given.jobId) ? first : given;
 		if (given !== undefined && used !== given) {
 			const text =
 				`Baton: driver "${context.store.name}" ignores its option handoff, because another driver already ` +
-				"uses a Handoff with that jobId. Give all drivers the same one";
+				"uses the default Handoff with that jobId. Give all drivers the same one";
 			logWarning(platform, "handoff_ignored", text, { store: context.store.name });
 		}
 		context.observer = used;

@@ -117,8 +117,8 @@ export class ServerState {
 	}
 
 	/**
-	 * Returns the handoff that drivers use for the JobId of `handoff`: the first that was offered, unless it has stopped.
-	 * Two with one JobId would overwrite each other's log. Does not yield.
+	 * Returns the first handoff that was offered with the JobId of `handoff`, unless it has stopped. Two with one JobId
+	 * would overwrite each other's log. Does not yield.
 	 */
 	public offerHandoff(handoff: Handoff): Handoff {
 		const first = this.handoffByJobId.get(handoff.jobId);

@@ -257,8 +257,8 @@ const SESSIONS = {
 	 */
 	second_copy: "error",
 	/**
-	 * A driver has its own `handoff`, but another driver already uses one with the same `jobId`, perhaps the default.
-	 * Two would overwrite each other's log, so both drivers use the first.
+	 * A driver has its own `handoff`, but another driver already uses the default one with the same `jobId`. Two would
+	 * overwrite each other's log, so both drivers use the default.
 	 * @fix Give all drivers the same `Handoff`, or create the driver that has it before any other driver loads.
 	 */
 	handoff_ignored: "warning",
