@@ -43,6 +43,12 @@ export interface DriverOptions<T extends object> {
 	 * Recommended for new games. Default: false.
 	 */
 	readonly strict?: boolean;
+	/**
+	 * An edit, trade or transaction that grows a profile's data beyond this many bytes of JSON is rejected as invalid
+	 * data. Shrinking, and changing existing numbers and booleans, always work. So do loads, migrations, purchases,
+	 * messages, `give` and `refund`. Recommended for new games. Default: only the record's limit of about 4 MB.
+	 */
+	readonly maxBytes?: number;
 	/** The scope of the DataStore, 1 to 50 bytes. Default: Roblox's `global`. */
 	readonly scope?: string;
 	/**
@@ -231,6 +237,7 @@ const RULES: Rules<DriverOptions<object>> = {
 	defaults: isA("table"),
 	starter: isA("table"),
 	strict: isA("boolean"),
+	maxBytes: positiveInteger,
 	check: isA("function"),
 	migrations: migrationList,
 	fill: isA("function"),

@@ -40,7 +40,7 @@ export function keyKind(
 		if (!answer.success) return err(failedDecide(at, name, answer.error.message));
 		if (answer.value === undefined) return ok(undefined);
 		const filled = gate.filled(after);
-		const data = filled.success ? gate.validate(key, filled.value, before, undefined, decide) : filled;
+		const data = filled.success ? gate.validateEdit(key, filled.value, before, undefined, decide) : filled;
 		return data.success
 			? ok({ data: data.value, answer: answer.value })
 			: err(failedDecide(at, name, data.error.message));

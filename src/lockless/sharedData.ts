@@ -109,7 +109,7 @@ export class SharedData<T extends object> implements CommitView {
 		const ran = this.runChange(role, change, before, (changed) => {
 			// The function, or a thread that it spawned, may have closed the profile.
 			const closed = closedError();
-			return closed !== undefined ? err(closed) : gate.validate(this.key, changed, before, undefined, change);
+			return closed !== undefined ? err(closed) : gate.validateEdit(this.key, changed, before, undefined, change);
 		});
 		if (ran.ok && ran.value.success) {
 			gate.noteUpdate(ran.value.value, before);

@@ -4,6 +4,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, ok, Result } from "../result";
 import { deepClone } from "../util/deepClone";
+import { mayReject } from "../util/functionRun";
 import { noteCallSite } from "../util/gameLine";
 import { noYield } from "../util/noYield";
 import { sameData } from "../util/sameData";
@@ -27,7 +28,9 @@ import {
 	runMigrations,
 	SHARED,
 } from "../data/migrations";
+import { growthOf } from "../data/check/growth";
 import { Validator } from "../data/check/storable";
+import { Measure } from "../data/check/trueSizes";
 import { warnOnce } from "../util/warnings";
 import { Attachments, Codec } from "./payload";
 import { Payloads } from "./payloads";
@@ -54,6 +57,7 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly migrations: ReadonlyArray<Migration>;
 	readonly fill?: Fill;
 	readonly strict?: boolean;
+	readonly maxBytes?: number;
 }
 
 /**
@@ -91,6 +95,7 @@ export class DataGate<T extends object> {
 	public readonly refusals: Refusals;
 	/** The driver option `strict`. */
 	public readonly isStrict: boolean;
+	private readonly measure: Measure;
 	private readonly validator: Validator;
 	private readonly payloads: Payloads;
 	private readonly watch: MigrationWatch;
@@ -100,9 +105,8 @@ export class DataGate<T extends object> {
 		public readonly options: GateOptions,
 		private readonly platform: Platform,
 	) {
-		this.validator = new Validator(options.maxDataBytes, (value) =>
-			storedSize(platform.http, options.codec !== undefined ? unescapeOdd(value) : value),
-		);
+		this.measure = (value) => storedSize(platform.http, options.codec !== undefined ? unescapeOdd(value) : value);
+		this.validator = new Validator(options.maxDataBytes, this.measure);
 		this.payloads = new Payloads(this.validator, options.codec);
 		this.hints = new Hints(options, platform);
 		this.watch = {
@@ -173,6 +177,35 @@ export class DataGate<T extends object> {
 		// Copying buffers creates new tables even if nothing has changed, so compare by content.
 		const isSame = own.value !== data && sameData(own.value, was);
 		return this.packed(key, isSame ? ok(was as DeepReadonly<T>) : own, before, attached);
+	}
+
+	/** Like {@link validate}, but also applies {@link growthError}. */
+	public validateEdit(
+		key: string,
+		data: unknown,
+		before: object,
+		attached?: Attachments,
+		by?: Callback,
+	): Result<DeepReadonly<T>> {
+		const validated = this.validate(key, data, before, attached, by);
+		return (validated.success && this.growthError(key, validated.value, before)) || validated;
+	}
+
+	/**
+	 * Returns an error if the validated `payload` has grown from `before` to more than the option `maxBytes`. Changes
+	 * inside a purchase, message, `give`, `refund` or lockless rerun always pass, since they are paid for or promised.
+	 * Errors: `invalid_data`. Does not yield.
+	 */
+	public growthError(key: string, payload: object, before: object): Err | undefined {
+		const { maxBytes } = this.options;
+		if (maxBytes === undefined || !mayReject()) return undefined;
+		const [data, was] = [this.payloads.dataOf(payload), this.payloads.dataOf(before)];
+		// Try the cheap tests first, since an exact size can take a `JSONEncode` of all the data.
+		if (this.roughBytesOf(data) <= maxBytes || growthOf(data, was, this.measure) <= 0) return undefined;
+		const bytes = this.validator.bytesOf(data, maxBytes);
+		if (bytes <= maxBytes || bytes <= this.validator.bytesOf(was, 0)) return undefined;
+		const text = `data would grow beyond ${maxBytes} bytes of JSON, the option maxBytes; store less, or raise it`;
+		return this.refusal(key, { text, path: "data" });
 	}
 
 	/**

@@ -288,7 +288,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		if (refusal !== undefined) return refusal;
 		const before = this.staged() ?? this.session.live.latest;
 		const changed = change.appliedTo(gate.forGame(before));
-		return this.take(changed === before ? ok(before) : gate.validate(this.key, changed, before), before);
+		return this.take(changed === before ? ok(before) : gate.validateEdit(this.key, changed, before), before);
 	}
 
 	/** Runs the function of an `update` that is not nested. */
@@ -326,7 +326,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				const attached = step?.attach();
 				return changed === before && attached === undefined
 					? ok(before)
-					: gate.validate(this.key, changed, before, attached, by);
+					: gate.validateEdit(this.key, changed, before, attached, by);
 			},
 		);
 		if (what === "profile.update" && ran.ok && ran.value.success && isBlind(by))

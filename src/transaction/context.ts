@@ -220,6 +220,17 @@ export class Staging implements TransactionContext {
 		}));
 	}
 
+	/**
+	 * Returns an error if a participant has outgrown its driver's `maxBytes`. Call this after the function, since it may
+	 * add an item before it removes another.
+	 */
+	public growthError(): BatonError | undefined {
+		for (const { participant, data } of this.result(false)) {
+			const failure = participant.context.gate.growthError(participant.key, data, participant.data());
+			if (failure !== undefined) return failure.error;
+		}
+	}
+
 	/** Makes reads of `profile.data` show the transaction's changes, or warn that they do not. */
 	private watchReads(participant: Participant, data: object): void {
 		draftOwnerOf(participant.handle).openDraft(data, data, new Map()).linger(this.stagedOf(participant));

@@ -111,6 +111,7 @@ export class SharedCommit {
 		staging.isOver = true;
 		if (!isOk) return () => error(decided, 0);
 		if (decided === false || staging.isCancelled) return CANCELLED;
+		staging.refused ??= staging.growthError();
 		// Check the sessions' write quota again. `TxQueue.add` may have waited only for a single write, but a message
 		// needs a two-phase commit. Saves may also have used quota while the lockless keys were being locked.
 		const needsRoom = !staging.sends.isEmpty() || !this.keys.isEmpty();

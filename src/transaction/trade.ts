@@ -160,8 +160,8 @@ function tradeReserved<T extends object>(
 	const guid = http.GenerateGUID(false);
 	const pointer: StoredPointer = { Key: journalKey(guid), Token: http.GenerateGUID(false) };
 	const validated = [
-		context.gate.validate(a.key, change[0], a.live.latest, undefined, mutate),
-		context.gate.validate(b.key, change[1], b.live.latest, undefined, mutate),
+		context.gate.validateEdit(a.key, change[0], a.live.latest, undefined, mutate),
+		context.gate.validateEdit(b.key, change[1], b.live.latest, undefined, mutate),
 	] as const;
 	for (const each of validated) if (!each.success) return err(off([a, b], each.error));
 	const participants = [

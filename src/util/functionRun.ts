@@ -210,6 +210,11 @@ export function isUndone(from: FunctionRun | false): boolean {
 	return findRun(from, ({ failure }) => failure === "undone") !== undefined;
 }
 
+/** Returns false inside a purchase or a lenient run, where rejecting a valid change would withhold goods. */
+export function mayReject(): boolean {
+	return findRun(running.run, ({ role }) => role === "product" || role === "lenient") === undefined;
+}
+
 /** Returns true if mistakes in `run` throw: its driver or its commit is strict, and it is inside no lenient run. */
 export function isStrict(run: FunctionRun): boolean {
 	if (findRun(run, ({ role }) => role === "lenient") !== undefined) return false;
