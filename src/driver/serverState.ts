@@ -184,6 +184,9 @@ export class ServerState {
 		for (const { sessions } of this.drivers) sessions?.end();
 		const deadline = began + SHUTDOWN.drivers;
 		this.phase = { kind: "closing", deadline };
+		platform.task.delay(deadline - SHUTDOWN.release - platform.clock(), () => {
+			for (const handoff of this.handoffs) internalsOf(handoff).tails.writeLast();
+		});
 		let closed = 0;
 		const { drivers } = this;
 		runInTime(

@@ -26,6 +26,8 @@ export interface Autosaved {
 	isDirty(): boolean;
 	/** Returns true if some changes cannot be saved yet, because they wait for a trade or transaction to be stored. */
 	isHeldBack?(): boolean;
+	/** Returns false if a save would use the key's write quota that the release needs. Absent without a lock. */
+	hasSpareQuota?(): boolean;
 }
 
 /** The settings of an {@link Autosave}. */
@@ -153,11 +155,12 @@ export class Autosave {
 		const age = now - profile.sequence.lastWritten;
 		if (coveredSeconds !== undefined && profile.isCovered?.() === true && age < coveredSeconds) return;
 		const isHeldBack = (isSaveDue || isOwed) && profile.isHeldBack?.() === true;
-		if (isHeldBack) turn.owedAt = now + TICK_SECONDS;
 		const isWanted = (isSaveDue || (isOwed && !isHeldBack)) && profile.isDirty();
+		const lacksQuota = isWanted && profile.hasSpareQuota?.() === false;
+		if (isHeldBack || lacksQuota) turn.owedAt = now + TICK_SECONDS;
 		// A lock needs no separate renewal while a write is running or being retried, because that write renews it.
 		const isAged = age > renewSeconds * TURN_SLACK && !profile.queue.isWorking();
-		if (isWanted || (isRenewalDue && isAged)) profile.queue.keepUp();
+		if ((isWanted && !lacksQuota) || (isRenewalDue && isAged)) profile.queue.keepUp();
 	}
 
 	/**
@@ -178,8 +181,8 @@ interface Turn {
 	saveAt: number;
 	renewAt: number;
 	/**
-	 * When to save again, because a running trade or transaction kept some changes out of the last save. Infinite if it
-	 * kept none out.
+	 * When to try again, because a running trade or transaction kept some changes out of the last save, or the key's
+	 * quota was short. Infinite otherwise.
 	 */
 	owedAt: number;
 }

@@ -1,5 +1,5 @@
 import { Store } from "../backend/store";
-import { jsonBytes, LARGE_BYTES } from "../backend/throughput";
+import { jsonBytes, LARGE_BYTES, WRITE_BYTES } from "../backend/throughput";
 import { DataGate } from "../record/dataGate";
 import { COUNTED_BYTES, roomFor, secondsUntilFree, Writes, writesOf } from "../record/traffic";
 import { StoredMeta, StoredRecord } from "../record/types";
@@ -33,7 +33,7 @@ export function storedBytes({ store, gate }: Sizing, data: object, enough: numbe
 /**
  * Estimates how much of one key's write quota of 4 MB a minute is in use. No method yields.
  *
- * Invariant: the estimate only delays commits and triggers a warning, so an error in it never loses data.
+ * Invariant: the estimate only delays commits and early saves, and triggers a warning. It never rejects a write.
  */
 export class KeyTraffic {
 	/** The recent writes that the record's `Meta.Traffic` listed at this server's last write. */
@@ -99,6 +99,19 @@ export class KeyTraffic {
 	 * Returns the seconds until the quota has room for `copies` writes of a record with `data`, or 0 if it never will.
 	 */
 	public secondsUntilRoom(data: object, copies: number): number {
+		return this.secondsUntilFree(data, (bytes) => roomFor(copies, bytes));
+	}
+
+	/**
+	 * Returns true if the quota has room for a save of `data` and then for the release. A record over 2 MB never has
+	 * room for both, so it needs room only for the save.
+	 */
+	public hasSpareQuota(data: object): boolean {
+		return this.secondsUntilFree(data, (bytes) => (2 * bytes <= WRITE_BYTES ? 2 * bytes : bytes)) === 0;
+	}
+
+	/** Like {@link secondsUntilRoom}. `needed` gets the record's size, and returns the bytes that must be free. */
+	private secondsUntilFree(data: object, needed: (bytes: number) => number): number {
 		const { sizing, uncounted, counted } = this;
 		if (!sizing.store.traits.isDataStore) return 0;
 		const bytes = this.dataBytes(data);
@@ -106,7 +119,7 @@ export class KeyTraffic {
 		const loads = uncounted?.times.map(
 			(at) => [at + WINDOW_SECONDS, math.min(uncounted.bound, bytes) + beside] as const,
 		);
-		return secondsUntilFree([...(loads ?? []), ...counted], this.now(), roomFor(copies, bytes + beside));
+		return secondsUntilFree([...(loads ?? []), ...counted], this.now(), needed(bytes + beside));
 	}
 
 	/** Warns once if the data is so large that the key's write quota can delay saves. */

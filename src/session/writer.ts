@@ -146,6 +146,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			canSave: () => host.state.kind === "open" && !this.queue.isWorking(),
 			save: () => this.queue.keepUp(),
 			recordBytes: () => this.traffic.saveBytes(live.stable),
+			hasSpareQuota: () => this.hasSpareQuota(),
+			lacksMaxBytes: context.gate.options.hasForeignApi !== true && context.gate.options.maxBytes === undefined,
 		});
 		this.sender = new Sender(sequence, {
 			presence: () => context.handoff?.flag(),
@@ -221,6 +223,10 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	public isHeldBack(): boolean {
 		return !this.live.isStable();
+	}
+
+	public hasSpareQuota(): boolean {
+		return this.traffic.hasSpareQuota(this.live.stable);
 	}
 
 	private isRecordBehind(): boolean {

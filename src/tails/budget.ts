@@ -1,8 +1,7 @@
 import { HEARTBEAT, TAILS, WINDOW_SECONDS } from "../util/timing";
 import { TailSlot } from "./slots";
 
-// The limits in this file affect only cost, and how old the data is that a crash recovers. Safety does not depend on
-// them.
+// The limits in this file affect cost, how old the data is that a crash recovers, and how much the log can protect.
 
 /**
  * The size limits of the primary log, in total and for each player. A MemoryStore value holds 32 KB, and each player
@@ -67,7 +66,7 @@ export function roomFor(players: number, isSpillDown: boolean): number {
  * Limits the DataStore writes that the write-ahead log causes: writes of the log itself, and early saves that shrink
  * it. No method yields.
  *
- * Invariant: it only delays log writes and starts saves, so a wrong decision costs quota or time but no data.
+ * Invariant: it only delays log writes and starts saves, and no such save uses the quota that a release needs.
  */
 export class WriteBudget {
 	/** True if a driver saves over HTTP, which has a lower request limit. */
@@ -179,11 +178,12 @@ export class WriteBudget {
 
 	/**
 	 * Returns true if another early save keeps the record's writes within `RECORD_BYTES` a minute. With `isUrgent`, one
-	 * save a minute is always allowed.
+	 * save a minute may exceed that. No early save may use the quota that the release needs (rule T5.6).
 	 */
 	private hasBytesFor(slot: TailSlot, isUrgent: boolean): boolean {
 		const saves = this.recentSaves(slot).size();
-		return (isUrgent && saves === 0) || (saves + 1) * slot.source.recordBytes() <= RECORD_BYTES;
+		const isAllowed = (isUrgent && saves === 0) || (saves + 1) * slot.source.recordBytes() <= RECORD_BYTES;
+		return isAllowed && slot.source.hasSpareQuota();
 	}
 
 	private start(slot: TailSlot): void {

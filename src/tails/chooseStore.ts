@@ -1,3 +1,4 @@
+import { DATA_BYTES } from "../backend/limits";
 import { MOMENT_SECONDS } from "../util/timing";
 import { MAX_SPILL_BYTES, STEADY_SPILL_BYTES } from "./budget";
 
@@ -53,6 +54,8 @@ export interface SpillFacts {
 	readonly isCovered: boolean;
 	/** True if only one profile has changed, and it may be saved to its record instead of writing the log. */
 	readonly canSaveDirectly: boolean;
+	/** True if the server is about to end, and has changes that no log has yet (rule T5.15). */
+	readonly isLast?: boolean;
 	/** Seconds until each of the limits of `WriteBudget` allows the write. */
 	readonly delays: { readonly failover: number; readonly lone: number; readonly spill: number };
 }
@@ -76,11 +79,13 @@ export type SpillPlan =
 
 /**
  * Decides whether a write of the spill log goes ahead, waits, or is replaced by a save, to stay within the DataStore
- * quotas. This affects only cost and the age of the log. Pure.
+ * quotas. Pure.
  */
 export function planSpill(facts: SpillFacts): SpillPlan {
 	const { bytes, delays, isUrgent } = facts;
 	if (!facts.isAllowed) return { kind: "failed", cause: "heartbeat" };
+	// No later log needs the key's quota. `DATA_BYTES` leaves room for the fields that a recovering server adds.
+	if (facts.isLast === true && bytes <= DATA_BYTES) return { kind: "write" };
 	if (!isUrgent && facts.isFailingOver) {
 		// While MemoryStore fails, small servers write the spill log less often. The first retry after a failed write
 		// is exempt. Later ones are not, since the failures may come from the DataStore's write quota.

@@ -67,6 +67,8 @@ export class GenerationWriter {
 	public confirmed: { readonly store: LogStore; readonly G: number } = { store: "primary", G: 0 };
 	/** True if a log generation was sent after the last acknowledged one, and may have been stored. */
 	public isInDoubt = false;
+	/** True during the last seconds of a shutdown, when new changes are logged regardless of the rate limit. */
+	public isEnding = false;
 	/** The last log generation that was built, and the store that it was meant for. */
 	public built: { readonly store: LogStore; readonly bytes: number; readonly players: number } = {
 		store: "primary",
@@ -226,6 +228,7 @@ export class GenerationWriter {
 			failures: coverage.failures,
 			isCovered: coverage.isCovered(),
 			canSaveDirectly: maySaveDirectly && only !== undefined && isQuiet && this.directSave.isTrusted(),
+			isLast: this.isEnding && slots.hasNewData(),
 			delays: {
 				failover: budget.failoverDelay(players),
 				lone: budget.loneDelay(),

@@ -27,6 +27,10 @@ export interface TailSource {
 	readonly save: () => void;
 	/** Returns the approximate number of bytes that a save writes. */
 	readonly recordBytes: () => number;
+	/** Returns true if the key's write quota has room for a save and then the release, or for a save if both never fit. */
+	readonly hasSpareQuota: () => boolean;
+	/** True if the session's driver offers the option `maxBytes`, and the game has not set it. */
+	readonly lacksMaxBytes: boolean;
 }
 
 /** A session's logged changes, and their size as JSON including its key. */
@@ -137,6 +141,11 @@ export class TailSlots {
 		if (slot.isListed) this.listed.remove(this.listed.indexOf(slot));
 		this.unconfirmed.delete(slot);
 		this.released.delete(slot);
+	}
+
+	/** Returns true if any session's data has changed since the last acknowledged log generation. */
+	public hasNewData(): boolean {
+		return this.ahead > 0;
 	}
 
 	/** Returns true if the log is known to hold the current data of every session other than `slot`. */
@@ -303,7 +312,10 @@ export class TailSlots {
 	public describeSize(bytes: number): string {
 		const bytesOf = ({ collected }: TailSlot): number => collected?.bytes ?? 0;
 		const largest = this.listed.reduce((max, slot) => (bytesOf(slot) > bytesOf(max) ? slot : max));
-		return `${bytes} bytes are unsaved, ${bytesOf(largest)} of them in "${largest.key}" of store "${largest.driver}"`;
+		const cure = largest.source.lacksMaxBytes
+			? ". The driver option maxBytes rejects edits that grow so large"
+			: "";
+		return `${bytes} bytes are unsaved, ${bytesOf(largest)} of them in "${largest.key}" of store "${largest.driver}"${cure}`;
 	}
 
 	private batchOf(pick: (slot: TailSlot) => SizedTail | undefined): Batch {

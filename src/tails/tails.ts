@@ -92,6 +92,8 @@ export class Tails {
 	private hurried = 0;
 	/** The tries that are left of `QUICK_RETRY`. Undefined until a record accepts a write while the log is down. */
 	private quickTries?: number;
+	/** When the spill log's rate limit lets a large generation be written, on the platform's clock. */
+	private pacedUntil = -math.huge;
 	/** The CPU time of the last collection of the sessions' changes. */
 	private collectSeconds = 0;
 	private isStopped = false;
@@ -204,9 +206,12 @@ export class Tails {
 			else if (writer.built.store === "spill")
 				hold = math.max(TAILS.hold.spill, this.hurried > 0 ? 0 : 2 * writer.spill.putSeconds());
 			else hold = math.max(hold, math.min(TAILS.hold.primary + 2.5 * context.lag(), TAILS.hold.spill));
-			const left = began + hold - clock();
+			// A log that only waits for its rate limit is working, so wait for that and for its write.
+			const isPaced = coverage.failures === 0 && !context.isWithdrawing();
+			const deadline = math.max(began + hold, isPaced ? this.pacedUntil + writer.spill.putSeconds() : 0);
+			const left = deadline - clock();
 			if (left <= 0) {
-				coverage.reportSaveAhead(writer.built.store, hold);
+				coverage.reportSaveAhead(writer.built.store, deadline - began);
 				return false;
 			}
 			if (this.phase !== "generation") this.request();
@@ -349,6 +354,15 @@ export class Tails {
 		return () => (this.hurried -= 1);
 	}
 
+	/**
+	 * Logs the changes of the profiles that a closing server has not been able to release, with all of the spill key's
+	 * quota (rule T5.15). Does not yield.
+	 */
+	public writeLast(): void {
+		this.writer.isEnding = true;
+		if (this.slots.hasNewData()) this.retryIn(0);
+	}
+
 	/** Prevents further log writes. Does not yield. */
 	public stop(): void {
 		this.isStopped = true;
@@ -461,8 +475,9 @@ export class Tails {
 		if (outcome.kind === "postponed") {
 			this.next.isAwaited ||= outcome.isAwaited === true;
 			this.schedule(outcome.seconds);
+			if (outcome.isTooLarge === true) this.pacedUntil = this.platform.clock() + outcome.seconds;
 		} else if (outcome.kind === "failed") {
-			if (coverage.failures === 0 && built.store === "spill") this.schedule(RETRY_SECONDS);
+			if ((coverage.failures === 0 || writer.isEnding) && built.store === "spill") this.schedule(RETRY_SECONDS);
 			const { quickTries = 0 } = this;
 			if (
 				quickTries > 0 &&

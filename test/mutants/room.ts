@@ -1,6 +1,9 @@
+import { KeyTraffic } from "../../src/session/keyTraffic";
+import { GenerationWriter } from "../../src/tails/generationWriter";
+import { Tails } from "../../src/tails/tails";
 import { StoredTails } from "../simulation/common/tailLog";
-import { RuleMutant } from "./mutant";
-import { onTransforms } from "./seam";
+import { Load, RuleMutant } from "./mutant";
+import { classOf, onTransforms, replace } from "./seam";
 
 /** Drops the largest tails of a spilled generation, until the rest takes 2,000 bytes and 500 for each player. */
 const leavesOut = onTransforms((transform, { key, platform }) => (value, info) => {
@@ -16,7 +19,35 @@ const leavesOut = onTransforms((transform, { key, platform }) => (value, info) =
 	return $tuple({ ...(wanted as StoredTails), T }, userIds, metadata);
 });
 
-/** The random search alone must notice this too: `npm run mutate -- --search T1.5`. */
+const tailsIn = (load: Load) => classOf<Tails>(load, "src/tails/tails", "Tails");
+
+/** The rules for large logs. */
 export const room: ReadonlyArray<RuleMutant> = [
 	{ name: "keeps only the tails that fit 500 bytes a player", rules: ["T1.5"], breaks: leavesOut },
+	{
+		name: "a save gives up on a log that only waits for its rate limit",
+		rules: ["T3.3"],
+		breaks: (load) =>
+			replace(tailsIn(load), "writeAhead", (writeAhead) => (owner, needsNew, saver) => {
+				const { writer } = owner as unknown as { readonly writer: GenerationWriter };
+				return writer.built.bytes <= 250_000 && writeAhead(owner, needsNew, saver);
+			}),
+	},
+	{
+		name: "an early save uses the quota that the release needs",
+		rules: ["T5.6"],
+		scriptedOnly: "the last log then keeps the changes",
+		breaks: (load) =>
+			replace(
+				classOf<KeyTraffic>(load, "src/session/keyTraffic", "KeyTraffic"),
+				"hasSpareQuota",
+				() => () => true,
+			),
+	},
+	{
+		name: "a closing server writes no last log",
+		rules: ["T5.15"],
+		scriptedOnly: "only the differential game has that much data",
+		breaks: (load) => replace(tailsIn(load), "writeLast", () => () => {}),
+	},
 ];
