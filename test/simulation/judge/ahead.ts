@@ -2,7 +2,7 @@ import { CheckerContext } from "./checkerContext";
 import { droppedAt } from "./drops";
 import { describe, Edit } from "./edit";
 import { EXEMPTIONS } from "./exemptions";
-import { hasLargeLog, isTooLarge } from "./sizes";
+import { hasLargeLog, isTooLarge, LOG_BYTES } from "./sizes";
 import { FAILING, warnsOf } from "./warnings";
 import { needsRedo } from "./redoRecords";
 
@@ -42,7 +42,8 @@ function isAllowed(checker: CheckerContext, edit: Edit, later: Edit): boolean {
 	}
 	if (wayOf(later) === "generation") return false;
 	const incidents = checker.incidentsOf(server);
-	if (!incidents.wasLogDisturbed(at, storedAt) && !hasLargeLog(checker, edit, storedAt)) return false;
+	if (!incidents.wasLogDisturbed(at, storedAt) && !hasLargeLog(checker, edit, storedAt, LOG_BYTES.paced))
+		return false;
 	// A logged release does not wait for a failing spill, so a brief failure can end before Baton reports it.
 	const isLoggedRelease = later.landed!.place === "logged release";
 	const isBrief =

@@ -17,7 +17,7 @@ export const EXEMPTIONS = {
 	shutdown: {
 		name: "shutdown in an outage",
 		cause: "During a shutdown, the server freezes, a DataStore call fails or is slow, or another server holds a lockless key.",
-		permits: "The last save is missing. Edits that are not logged are lost.",
+		permits: "The last save is missing. Edits are lost only if the log is off, failing, slow or over 4 MB.",
 	},
 	lostLock: {
 		name: "lost lock",
@@ -41,7 +41,7 @@ export const EXEMPTIONS = {
 	},
 	savedAhead: {
 		name: "save ahead of the log",
-		cause: "The log is over 150 KB, or since 17 s before the earlier edit the server has frozen, or a heartbeat or log write has failed or been slow.",
+		cause: "The log is over 500 KB, or since 17 s before the earlier edit the server has frozen, or a heartbeat or log write has failed or been slow.",
 		permits: "A save or message is stored before earlier edits of other players.",
 	},
 	tooLarge: {

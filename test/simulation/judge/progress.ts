@@ -4,7 +4,7 @@ import { checkDeadlines, isSaveBlocked, saveDueAt } from "./deadlines";
 import { checkDrop, droppedAt } from "./drops";
 import { describe, Edit, isUnawares } from "./edit";
 import { Exemption, EXEMPTIONS } from "./exemptions";
-import { isTooLarge } from "./sizes";
+import { hasLargeLog, isTooLarge, LOG_BYTES } from "./sizes";
 import { hasWarned, tellsLoss } from "./warnings";
 
 /** Whether Baton has to store the edit by itself. Commits and messages are stored by their own calls, and may fail. */
@@ -21,6 +21,14 @@ function recoveryDueAt(edit: Edit, healedAt: number): number {
 	// A crashed server may have left a session lock on a lockless key.
 	const freeAt = healedAt + (edit.terms.kind === "lockless" ? LOCK_EXPIRY_SECONDS : 0);
 	return math.max(saveDueAt(edit), freeAt) + RECOVERY_SECONDS;
+}
+
+/** Whether nothing kept the edit's closing server from logging it (rule T5.15). */
+function needsLastLog(checker: CheckerContext, edit: Edit): boolean {
+	const incidents = checker.incidentsOf(edit.server);
+	const { closingAt, stoppedAt } = incidents;
+	if (!edit.terms.hasTails || incidents.wasLogDisturbed(closingAt!, stoppedAt)) return false;
+	return !hasLargeLog(checker, edit, stoppedAt, LOG_BYTES.last);
 }
 
 /** Whether the game has to run on before {@link checkProgress} can tell what became of the edit. */
@@ -66,6 +74,7 @@ export function checkProgress(checker: CheckerContext, edit: Edit, healedAt: num
 		return fail("is left out of its release", take.at);
 	if (server.alive) return healedAt < math.huge ? fail("is given up without a cause") : undefined;
 	if (!hasClosed) return permit(EXEMPTIONS.crash);
-	if (isSaveBlocked(checker, edit, closingAt!, stoppedAt)) return permit(EXEMPTIONS.shutdown);
-	fail("is not saved at shutdown");
+	if (!isSaveBlocked(checker, edit, closingAt!, stoppedAt)) return fail("is not saved at shutdown");
+	if (landed === undefined && needsLastLog(checker, edit)) return fail("is neither saved nor logged at shutdown");
+	permit(EXEMPTIONS.shutdown);
 }

@@ -247,6 +247,18 @@ export = () => {
 			});
 		});
 
+		it("an outage permits a logged session's loss at shutdown only if the log fails too, or is too large", () => {
+			for (const cause of ["fault", "size"]) {
+				draws(cause, "none", "is neither saved nor logged at shutdown", (each, stage) => {
+					stage.edit(A, { ...SESSION, bytes: each === "size" ? 4_100_000 : 3_900_000 });
+					if (each === "fault") stage.failFor(1);
+					stage.failOnce();
+					stage.reportLoss();
+					stage.holder.shutdown();
+				});
+			}
+		});
+
 		it("an outage that ended before the shutdown permits no loss", () => {
 			draws(false, true, "is not saved at shutdown", (hasEnded, stage, world) => {
 				stage.edit(A, NO_TAILS);
@@ -280,7 +292,7 @@ export = () => {
 	describe("order", () => {
 		it("a save ahead of the log needs a warning, and a failing or large log", () => {
 			const saveAhead = (cause: string, warns: boolean, stage: Stage): void => {
-				stage.edit(A, { ...SESSION, bytes: cause === "size" ? 600_000 : 0 });
+				stage.edit(A, { ...SESSION, bytes: cause === "size" ? 600_000 : 490_000 });
 				stage.edit(B);
 				if (cause === "fault") stage.failFor(1);
 				stage.save(B, [2]);
