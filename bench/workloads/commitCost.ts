@@ -1,5 +1,6 @@
 import { simulate } from "../../kit/cloud/simulate";
 import { World } from "../../kit/cloud/world";
+import { LastLook } from "../../src/dropIn/lastLook";
 import { create } from "../../src/dropIn/profileStore";
 import { scannerOf } from "../../src/dropIn/scanner";
 import { workloads } from "../../scenarios/cases/workloads";
@@ -10,6 +11,8 @@ import { CommitCostFigures } from "./figures";
 const PLAYERS = 50;
 const ROUNDS = 15;
 const SPAM_SECONDS = 60;
+/** A timed last look is that of a scan which takes this many frames. */
+const LOOK_FRAMES = 3;
 
 export interface CommitCostPlan {
 	readonly beside: "pets" | "tycoon";
@@ -48,6 +51,17 @@ function timeTrades(world: World, { beside, isPlaying }: CommitCostPlan): Omit<C
 		world.waitUntil(() => isDone);
 		return seconds;
 	};
+	const lookSeconds = (): number => {
+		const { sessions } = scannerOf(platform);
+		const look = new LastLook();
+		const readAll = (): void => sessions.forEach((session) => session.scan(0, look));
+		server.run(readAll);
+		return secondsOf(() => {
+			look.begin(LOOK_FRAMES, 1);
+			readAll();
+			for (const session of sessions) session.commit();
+		});
+	};
 	const rounds = table.create(ROUNDS, 0).map((_, round) => {
 		const [giver, taker] = [profiles[2 * round], profiles[2 * round + 1]];
 		const trade = (commits: boolean) => () => {
@@ -60,10 +74,11 @@ function timeTrades(world: World, { beside, isPlaying }: CommitCostPlan): Omit<C
 		};
 		const cancelled = secondsOf(trade(false));
 		const scan = secondsOf(() => scannerOf(platform).runNow());
-		return { cancelled, scan, committed: secondsOf(trade(true)) };
+		return { cancelled, scan, committed: secondsOf(trade(true)), look: lookSeconds() };
 	});
 	return {
 		scanSeconds: median(rounds.map(({ scan }) => scan)),
+		lookScans: median(rounds.map(({ look, scan }) => look / scan)),
 		committedScans: median(rounds.map(({ committed, scan }) => committed / scan)),
 		cancelledScans: median(rounds.map(({ cancelled, scan }) => cancelled / scan)),
 	};

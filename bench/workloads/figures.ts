@@ -74,10 +74,15 @@ export interface OutageFigures extends Pick<TradeFigures, "editSeconds" | "kicke
 	isCommitted: boolean;
 }
 
+/** What a transfer moves: gems, a whole item, part of a stack in a small bag, or a field of a large table's item. */
+export type TransferKind = "currency" | "item" | "stack" | "field";
+
 /** What the crashes of one server on the drop-in came to, with scans that take time. */
 export interface ScanFigures extends Pick<CrashFigures, "lostSeconds"> {
-	/** Crashes after which the players' gems did not add up. */
-	tornCrashes: number;
+	/** For each kind of transfer, the crashes after which its total had changed. */
+	tornCrashes: Record<TransferKind, number>;
+	/** The longest last look, as a share of its scan. 0 if no scan spanned frames. */
+	lookScans: number;
 	/** The most that scans took of one frame. */
 	frameSeconds: number;
 }
@@ -86,6 +91,8 @@ export interface ScanFigures extends Pick<CrashFigures, "lostSeconds"> {
 export interface CommitCostFigures {
 	/** A plain scan of all profiles. */
 	scanSeconds: number;
+	/** The last look of a scan that spans frames, in such scans. */
+	lookScans: number;
 	/** The frame in which a trade's function runs, in such scans. */
 	committedScans: number;
 	cancelledScans: number;

@@ -103,11 +103,15 @@ export function outageMisses({ grownKb, isCommitted, editSeconds, kicked }: Outa
 	]);
 }
 
-/** The same for a server on the drop-in. One that is not ordinary may tear gifts. */
+/** The same for a server on the drop-in. One that is not ordinary may split a field inside an item. */
 export function scanMisses({ isOrdinary }: ScannedServer, figures: ScanFigures): Array<string> {
 	return missed([
 		["seconds lost", figures.lostSeconds, 4],
-		["crashes with a torn gift", figures.tornCrashes, isOrdinary ? 0 : math.huge],
+		["crashes that split currency", figures.tornCrashes.currency, 0],
+		["crashes that split a whole item", figures.tornCrashes.item, 0],
+		["crashes that split a stack", figures.tornCrashes.stack, 0],
+		["crashes that split an item's field", figures.tornCrashes.field, isOrdinary ? 0 : math.huge],
+		["scans for a last look", figures.lookScans, 0.25],
 		["seconds of scanning in a frame", figures.frameSeconds, isOrdinary ? 0.025 : math.huge],
 	]);
 }

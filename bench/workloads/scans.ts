@@ -8,6 +8,7 @@ import { WorkloadName, workloads } from "../../scenarios/cases/workloads";
 import { InPlaceWriter } from "../peers/inPlaceWriter";
 import { ScanCost, withScanCost } from "../scanClock";
 import { ScanFigures } from "./figures";
+import { Goods, Holder, KINDS, noTotals } from "./transfers";
 
 /** A server on the drop-in. Each player has a profile in a store for each workload. */
 export interface ScannedServer {
@@ -15,6 +16,8 @@ export interface ScannedServer {
 	readonly stores: ReadonlyArray<WorkloadName>;
 	/** Whether its scan is to fit a frame. */
 	readonly isOrdinary: boolean;
+	/** `SCAN_FRAME_SECONDS`, if it is not the default. */
+	readonly frameBudget?: number;
 }
 
 export const SCANNED_SERVERS: ReadonlyArray<ScannedServer> = [
@@ -27,9 +30,8 @@ export const SCANNED_SERVERS: ReadonlyArray<ScannedServer> = [
 const JOIN_SECONDS = 3;
 const PLAY_SECONDS = [12, 24] as const;
 
-/** What gifts move, and when the player last played. */
-interface Counters {
-	gems?: number;
+/** What transfers move, and when the player last played. */
+interface Counters extends Goods {
 	playedAt?: number;
 }
 
@@ -43,6 +45,7 @@ interface Seat {
 function seat(server: Server, cost: ScanCost, plan: ScannedServer, onSeated: (seat: Seat) => void): void {
 	const { world } = server;
 	const library = server.run(() => create(cost.platform));
+	if (plan.frameBudget !== undefined) library.SetConstant("SCAN_FRAME_SECONDS", plan.frameBudget);
 	let waiting = plan.players * plan.stores.size();
 	for (const userId of $range(1, plan.players)) server.join(userId);
 	for (const workload of plan.stores) {
@@ -58,41 +61,43 @@ function seat(server: Server, cost: ScanCost, plan: ScannedServer, onSeated: (se
 	world.waitUntil(() => waiting === 0);
 }
 
-function play(server: Server, { profile, workload, index }: Seat, players: number): void {
+function play(server: Server, { profile, workload, index }: Seat, players: number): Holder {
 	const { world } = server;
 	const writer = new InPlaceWriter(profile.Data);
 	// The counters are written past the writer, so its versions must not have them.
 	writer.read();
+	const holder = new Holder(profile.Data, world.random);
 	for (const { everySeconds, apply } of workloads[workload].actions(index, players)) {
 		server.spawn(() => {
 			world.wait(world.random.between(0, everySeconds));
 			while (profile.IsActive()) {
-				writer.write(apply(writer.read(), world.random));
+				holder.withoutGifts(() => writer.write(apply(writer.read(), world.random)));
 				world.wait(everySeconds);
 			}
 		});
 	}
+	return holder;
 }
 
-/** A random pair makes a gift in every frame, until the server crashes at the worst moment. */
+/** Random pairs make one transfer of each kind in every frame, until the server crashes at the worst moment. */
 function playCrash(world: World, plan: ScannedServer, figures: ScanFigures): void {
 	const { random } = world;
 	const server = world.startServer();
 	const cost = withScanCost(server.platform);
 	const all = new Array<Counters>();
+	const holders = new Array<Holder>();
 	seat(server, cost, plan, (seated) => {
 		cost.chargeFor(seated.profile);
-		play(server, seated, plan.players);
+		holders.push(play(server, seated, plan.players));
 		all.push(seated.profile.Data);
 	});
+	const totals = noTotals();
+	for (const data of all) Holder.count(data, totals, 1);
+	const anyone = (): Holder => holders[random.integer(0, holders.size() - 1)];
 	server.spawn(() => {
 		while (server.alive) {
 			for (const data of all) data.playedAt = world.now();
-			const gems = random.integer(1, 1e6);
-			for (const change of [-gems, gems]) {
-				const data = all[random.integer(0, all.size() - 1)];
-				data.gems = (data.gems ?? 0) + change;
-			}
+			for (const kind of KINDS) anyone().give(kind, anyone(), random.integer(1, 1e6));
 			server.task.wait();
 		}
 	});
@@ -100,18 +105,18 @@ function playCrash(world: World, plan: ScannedServer, figures: ScanFigures): voi
 	crashBeforeTails({ server });
 
 	const fresh = world.startServer();
-	let sum = 0;
 	seat(fresh, withScanCost(fresh.platform), plan, ({ profile: { Data: data } }) => {
-		sum += data.gems ?? 0;
+		Holder.count(data, totals, -1);
 		figures.lostSeconds = math.max(figures.lostSeconds, server.endedAt! - (data.playedAt ?? 0));
 	});
-	if (sum !== 0) figures.tornCrashes += 1;
+	for (const kind of KINDS) if (totals[kind] !== 0) figures.tornCrashes[kind] += 1;
+	figures.lookScans = math.max(figures.lookScans, cost.clock.longestLookScans);
 	figures.frameSeconds = math.max(figures.frameSeconds, cost.clock.longestSeconds);
 }
 
 /** Crashes such a server so many times, each in a cloud of its own with live latencies. */
 export function measureScans(plan: ScannedServer & { readonly seed: number; readonly crashes: number }): ScanFigures {
-	const figures: ScanFigures = { lostSeconds: 0, tornCrashes: 0, frameSeconds: 0 };
+	const figures: ScanFigures = { lostSeconds: 0, tornCrashes: noTotals(), frameSeconds: 0, lookScans: 0 };
 	for (const index of $range(0, plan.crashes - 1)) {
 		simulate({ seed: plan.seed + index, profile: "live" }, (world) => playCrash(world, plan, figures));
 	}

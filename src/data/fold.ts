@@ -1,6 +1,7 @@
 //!native
 //!optimize 2
 import { sameData } from "../util/sameData";
+import { LARGE_ENTRIES, LargeTables } from "./largeTables";
 
 type Table = Map<defined, unknown>;
 
@@ -64,40 +65,49 @@ export function fold(draft: object, base: object | undefined, sources: Sources):
 	return data;
 }
 
-/** Like `fold`, but returns the new entries for `sources` instead of adding them. */
+/**
+ * Like `fold`, but returns the new entries for `sources` instead of adding them. With `large`, it notes or skims the
+ * large tables below the root.
+ */
 export function tryFold(
 	draft: object,
 	base: object | undefined,
 	sources: Sources,
 	onText?: OnText,
+	large?: LargeTables,
 ): LuaTuple<[data: object, folded: Sources]> {
 	const folded: Sources = new Map();
-	return $tuple(foldTable(draft as Table, (base ?? NONE) as Table, sources, folded, 0, onText) ?? draft, folded);
+	const made = foldTable(draft as Table, (base ?? NONE) as Table, sources, folded, 0, onText, large);
+	return $tuple(made ?? draft, folded);
 }
 
 /** `folded` memoizes changed tables, since one with many references could make the walk exponential. */
 function foldTable(
-	value: Table,
+	draft: Table,
 	old: Table,
 	sources: Sources,
 	folded: Sources,
 	depth: number,
 	onText: OnText | undefined,
+	large: LargeTables | undefined,
 ): object | undefined {
-	if (getmetatable(value) !== undefined) return value;
+	if (getmetatable(draft) !== undefined) return draft;
 	if (depth > DEPTH_LIMIT) return undefined;
+	const value = large !== undefined ? large.skim(draft) : draft;
+	if (value !== draft && value === old) return old;
 	let result: Table | undefined;
 	let oldChildren: Set<unknown> | undefined;
 	let hasCopies = false;
-	let keptKeys = 0;
+	let size = 0;
+	let addedKeys = 0;
 	const length = lengthOf(old);
 	const removed = length - lengthOf(value);
 	for (const [key, child] of value) {
-		keptKeys += 1;
+		size += 1;
 		const was = old.get(key);
 		// Nearly all entries are unchanged. `rawequal` is faster than ===, which checks metatables.
 		if (rawequal(child, was)) continue;
-		if (was === undefined) keptKeys -= 1;
+		if (was === undefined) addedKeys += 1;
 		let made = child;
 		const source = sources.get(child as object);
 		if (source !== undefined && isShallowCopy(child as Table, source as Table)) {
@@ -110,7 +120,8 @@ function foldTable(
 			if (!hasMoved) {
 				const like = source ?? (typeIs(was, "table") ? was : NONE);
 				made =
-					folded.get(child) ?? foldTable(child as Table, like as Table, sources, folded, depth + 1, onText);
+					folded.get(child) ??
+					foldTable(child as Table, like as Table, sources, folded, depth + 1, onText, large);
 				if (made === undefined) return undefined;
 			}
 		} else if (typeIs(child, "buffer")) {
@@ -124,13 +135,16 @@ function foldTable(
 		result.set(key, made);
 	}
 
-	if (keptKeys < (length > 0 ? length : old.size())) {
+	if (size - addedKeys < (length > 0 ? length : old.size())) {
 		// Delete removed keys. There may be none, since the length of a stored array includes its gaps.
 		for (const [key] of old) if (value.get(key) === undefined) (result ??= table.clone(old)).delete(key);
 	}
-	if (result === undefined && old !== NONE) return old;
-	const made = !hasCopies && table.isfrozen(value) ? value : (result ?? {});
-	folded.set(value, made);
+	let made: object = old;
+	if (result !== undefined || old === NONE) {
+		made = !hasCopies && table.isfrozen(value) ? value : (result ?? {});
+		folded.set(draft, made);
+	}
+	if (large !== undefined && size >= LARGE_ENTRIES && depth > 0) large.note(draft, size, made);
 	return made;
 }
 

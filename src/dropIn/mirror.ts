@@ -1,4 +1,5 @@
 import { draftOf, readsAsMarker, Sources, tryFold, unescapeOdd } from "../frontEnd";
+import { LastLook } from "./lastLook";
 import { normalize } from "./normalize";
 import { Report, TOO_LARGE } from "./report";
 
@@ -43,9 +44,9 @@ export class Mirror {
 
 	/**
 	 * Updates the snapshot from `live`, and returns it. It stays the same if nothing has changed or nothing can be
-	 * stored.
+	 * stored. `look` is given if the scan of all profiles may span frames.
 	 */
-	public scan(live: unknown): object {
+	public scan(live: unknown, look?: LastLook): object {
 		this.isStale = true;
 		this.losses = 0;
 		if (typeOf(live) !== "table") {
@@ -53,23 +54,26 @@ export class Mirror {
 			return this.snapshot;
 		}
 		const data = live as object;
-		if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources))) return this.snapshot;
-		if (!this.take(this.normalized(data, undefined))) this.report("Data", TOO_LARGE, "skipped");
+		if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources), look)) return this.snapshot;
+		if (!this.take(this.normalized(data, undefined), look)) this.report("Data", TOO_LARGE, "skipped");
 		return this.snapshot;
 	}
 
-	private take(draft: object): boolean {
+	private take(draft: object, look: LastLook | undefined): boolean {
 		let hasRawText = false as boolean;
-		const [folded, changed] = tryFold(draft, this.snapshot, this.sources, (text, holder) => {
+		const onText = (text: string, holder: object): void => {
 			// Detect a game's string that looks like Baton's encoding of NaN or an array gap, so that `scan` retries
 			// with it escaped. Otherwise it would pass validation, but load as another value.
 			hasRawText ||= readsAsMarker(text) && !this.copies.has(holder);
-		});
+		};
+		const large = look?.tablesOf(this, this.snapshot);
+		const [folded, changed] = tryFold(draft, this.snapshot, this.sources, onText, large);
 		if (hasRawText) return false;
 		if (folded !== this.snapshot && !this.validate(folded, this.snapshot)) return false;
 		for (const [value, made] of changed) this.sources.set(value, made);
 		this.snapshot = folded;
 		this.isStale = false;
+		if (large !== undefined) look!.keep(this, folded, large);
 		return true;
 	}
 

@@ -9,6 +9,7 @@ import {
 	useScanner,
 	warnOnce,
 } from "../frontEnd";
+import { LastLook } from "./lastLook";
 
 /**
  * The share of the server's time that scanning all profiles may use, for scans before a save (`saves`) and before a
@@ -36,8 +37,11 @@ const REMOVED = { max: 20, seconds: 300 };
 
 /** The interface through which the scanner reads one session. Neither method yields. */
 export interface Scanned {
-	/** Takes a snapshot of the game's tables. The session does not get it until {@link commit}. */
-	scan(pass: number): void;
+	/**
+	 * Takes a snapshot of the game's tables. The session does not get it until {@link commit}. A pass that spans frames
+	 * calls this twice, with the same `look`.
+	 */
+	scan(pass: number, look?: LastLook): void;
 	/** Gives the session the snapshot from {@link scan}, so that it is logged and saved. */
 	commit(): void;
 }
@@ -46,6 +50,7 @@ export interface Scanned {
 interface Pass {
 	readonly sessions: ReadonlyArray<Scanned>;
 	readonly at: number;
+	readonly look: LastLook;
 	/** The number of sessions scanned so far, and the CPU seconds and frames that this took. */
 	done: number;
 	cost: number;
@@ -55,8 +60,8 @@ interface Pass {
 /**
  * Finds the changes that the game has made in place to drop-in profiles. A *pass* scans all profiles of the server.
  *
- * Invariant: sessions get their snapshots only at the end of a whole pass. If that fits one frame, a transfer is
- * therefore in both profiles or in neither.
+ * Invariant (rule S33): sessions get their snapshots only at the end of a whole pass, whose last frame reads every
+ * profile. A transfer is therefore in both profiles or in neither, unless it is inside an item of a skimmed table.
  */
 export class Scanner {
 	/** The CPU seconds that a pass may use in one frame before it continues in the next. */
@@ -155,7 +160,7 @@ export class Scanner {
 		if (cost <= this.frameSeconds) return;
 		// Scanning takes several frames, so start the next scan early enough to finish before the next heartbeat, which
 		// writes the log.
-		const frames = math.min(this.sessions.size(), (2 * cost) / this.frameSeconds);
+		const frames = math.min(this.sessions.size(), (2 * cost) / this.frameSeconds) + 1;
 		taskLibrary.delay(math.max(0, nextBeat - clock() - cost - frames * FRAME_SECONDS - MARGIN_SECONDS), () => {
 			if (this.pause(TIME_SHARE.tails) <= 0) this.run();
 		});
@@ -189,7 +194,8 @@ export class Scanner {
 	private begin(): void {
 		this.started += 1;
 		this.isHurried = false;
-		this.pass = { sessions: this.sessions, at: this.platform.clock(), done: 0, cost: 0, frames: 0 };
+		const at = this.platform.clock();
+		this.pass = { sessions: this.sessions, at, look: new LastLook(), done: 0, cost: 0, frames: 0 };
 	}
 
 	/** Scans every profile, over as many frames as needed. Yields. */
@@ -203,8 +209,8 @@ export class Scanner {
 	}
 
 	/**
-	 * Scans more profiles for about `seconds`, and at least one. After the last one, gives all sessions their
-	 * snapshots. Does not yield.
+	 * Scans more profiles for about `seconds`, and at least one. After the last one, and the last look if the pass
+	 * has spanned frames, gives all sessions their snapshots. Does not yield.
 	 */
 	private advance(seconds: number): void {
 		const { pass, costs } = this;
@@ -213,28 +219,46 @@ export class Scanner {
 		if (pass === undefined || this.isScanning) return;
 		const { sessions, done: first } = pass;
 		const frameAt = clock();
+		const mustFinish = seconds === math.huge;
 		this.isScanning = true;
 		while (pass.done < sessions.size()) {
 			const session = sessions[pass.done];
 			const at = clock();
 			if (pass.done > first && at - frameAt + (costs.get(session) ?? 0) > seconds) break;
-			const [isOk, problem] = pcall(() => session.scan(this.started));
-			if (!isOk)
-				logWarning(
-					this.platform,
-					"background_error",
-					"Baton: a scan for changes threw, so one profile's latest changes were not picked up. " +
-						`Unless the line is in your own code, please report this: ${errorText(problem)}`,
-				);
+			this.read(session, mustFinish ? undefined : pass.look);
 			costs.set(session, clock() - at);
 			pass.done += 1;
 		}
-		const isWhole = pass.done === sessions.size();
-		if (isWhole) for (const session of sessions) session.commit();
+		const isSpread = pass.frames > 0;
+		// The last look gets a frame of its own, unless the pass must finish in this one.
+		const isWhole = pass.done === sessions.size() && (!isSpread || mustFinish || first === pass.done);
+		if (isWhole && isSpread) this.lookAgain(pass, first);
+		if (isWhole) for (const session of isSpread ? this.sessions : sessions) session.commit();
 		this.isScanning = false;
 		pass.cost += clock() - frameAt;
 		pass.frames += 1;
 		if (isWhole) this.conclude(pass);
+	}
+
+	/**
+	 * Takes the last look at every open session, including those that have begun during the pass. It omits the pass's
+	 * sessions from index `first` on, which this frame has already read.
+	 */
+	private lookAgain({ sessions, look, cost }: Pass, first: number): void {
+		const current = new Set(sessions.filter((_, index) => index >= first));
+		look.begin(cost, this.frameSeconds);
+		for (const session of this.sessions) if (!current.has(session)) this.read(session, look);
+	}
+
+	private read(session: Scanned, look: LastLook | undefined): void {
+		const [isOk, problem] = pcall(() => session.scan(this.started, look));
+		if (isOk) return;
+		logWarning(
+			this.platform,
+			"background_error",
+			"Baton: a scan for changes threw, so one profile's latest changes were not picked up. " +
+				`Unless the line is in your own code, please report this: ${errorText(problem)}`,
+		);
 	}
 
 	private conclude({ sessions, at, cost, frames }: Pass): void {
@@ -246,9 +270,10 @@ export class Scanner {
 				this.platform,
 				"slow_scan",
 				`Baton: scanning ${sessions.size()} profiles for changes took ` +
-					`${math.ceil(cost * 1000)} ms in ${frames} frames. A crash can dupe or lose ` +
-					"an item that moves between players during such a scan. Store less, or allow " +
-					'longer frames with SetConstant("SCAN_FRAME_SECONDS", …)',
+					`${math.ceil(cost * 1000)} ms in ${frames} frames. A crash can split a transfer that only ` +
+					"changes a field inside an item of a large table, such as a stack's count. Use TradeAsync " +
+					"for those, or replace the item's table. Or store less, or allow longer frames with " +
+					'SetConstant("SCAN_FRAME_SECONDS", …)',
 				{},
 				"slow scan",
 			);

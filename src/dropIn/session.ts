@@ -20,6 +20,7 @@ import {
 	withWholeLists,
 } from "../frontEnd";
 import { Emitter } from "./emitter";
+import { LastLook } from "./lastLook";
 import { LateFields, SessionChanges } from "./lateFields";
 import { Library } from "./library";
 import { Author, Overwrites } from "./overwrites";
@@ -122,6 +123,8 @@ export class Session implements Scanned {
 	private connections: ReadonlyArray<SignalConnection> = [];
 	/** The number of the scan that this session's latest save is waiting for. */
 	private savePass = 0;
+	/** The number of the last scan that has read this session after its end. */
+	private endedPass = 0;
 	private timer?: thread;
 
 	public constructor(private readonly context: SessionContext) {
@@ -291,7 +294,7 @@ export class Session implements Scanned {
 		return this.closed.wait(seconds) === true;
 	}
 
-	public scan(pass: number): void {
+	public scan(pass: number, look?: LastLook): void {
 		const { host, snapshots } = this;
 		const { library } = this.context;
 		if (!this.core.takesChanges()) return;
@@ -304,13 +307,16 @@ export class Session implements Scanned {
 			if (this.phase === "active" && !host.isFilling()) this.fill();
 			if (host.isFilling()) return;
 		}
-		snapshots.take(host);
+		// The game may clear an ended session's tables between a scan's first read and its last look.
+		snapshots.take(host, look, this.endedPass === pass);
+		if (!this.isActive()) this.endedPass = pass;
 		this.checkOverwrites(snapshots.data);
 		if (this.isScannedAtSaves()) return;
-		if (this.isActive()) this.changes.scanned(snapshots.data);
+		// `SessionChanges` counts scans, and a last look is not another one.
+		if (this.isActive() && look?.least === undefined) this.changes.scanned(snapshots.data);
 		// Check for fields that the game writes only at the session's end. With an `OnSave` listener, this snapshot may
 		// also include the player's last actions, so its changes count as doubtful.
-		else if (this.changes.isLeaving()) this.changes.ended(snapshots.data, host.listens("before"));
+		if (!this.isActive() && this.changes.isLeaving()) this.changes.ended(snapshots.data, host.listens("before"));
 	}
 
 	public commit(): void {

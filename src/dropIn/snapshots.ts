@@ -1,5 +1,6 @@
 import { Carried, escapeOdd, FrontSession, OpenRequests, Platform, RawRecord, unescapeOdd } from "../frontEnd";
 import { changedFields, fieldsOf } from "./fields";
+import { LastLook } from "./lastLook";
 import { Mirror } from "./mirror";
 import { Report, TOO_LARGE } from "./report";
 
@@ -67,12 +68,15 @@ export class Snapshots {
 		this.isOutdated = true;
 	}
 
-	/** Stages a snapshot, if the tables have changed and can be stored. */
-	public take(tables: Tables): void {
-		const data = this.mirror.scan(tables.data());
+	/**
+	 * Stages a snapshot, if the tables have changed and can be stored. With `isLate`, it ignores tables that the game
+	 * has cleared, as it does after {@link seal}.
+	 */
+	public take(tables: Tables, look?: LastLook, isLate = false): void {
+		const data = this.mirror.scan(tables.data(), look);
 		// If `Data` cannot be stored, do not stage the other fields either. Otherwise a message or purchase would be
 		// saved as processed without its effect on `Data`.
-		if (this.mirror.isStale || this.isTornDown(data)) return;
+		if (this.mirror.isStale || this.isTornDown(data, isLate)) return;
 		const changed = changedFields(tables.fields(), this.fields, this.platform, this.report);
 		if (data === this.data && changed === undefined && !this.isOutdated) return;
 		this.isOutdated = false;
@@ -136,8 +140,8 @@ export class Snapshots {
 	 * Returns true if a top-level field of `Data` was removed or emptied after {@link seal}. Games clear `Data` when a
 	 * player leaves, and Baton's last scan can run later than ProfileStore would have read it.
 	 */
-	private isTornDown(data: object): boolean {
-		if (this.wasRefused === undefined || data === this.data) return false;
+	private isTornDown(data: object, isLate = false): boolean {
+		if ((this.wasRefused === undefined && !isLate) || data === this.data) return false;
 		for (const [name, before] of this.data as Map<unknown, unknown>) {
 			const now = (data as Map<unknown, unknown>).get(name);
 			if (now === undefined || (isEmpty(now) && !isEmpty(before))) return true;

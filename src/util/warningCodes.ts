@@ -659,16 +659,19 @@ const DROP_IN = {
 	 */
 	foreign_messages: "warning",
 	/**
-	 * This server's profiles are too large to [scan in one frame](internals/benchmarks.md#scans). A crash can duplicate a transfer that
-	 * is made during such a scan.
-	 * @fix Store less, or allow longer frames with [`SCAN_FRAME_SECONDS`](moving-over.md#what-differs).
+	 * This server's profiles are too large to [scan in one frame](internals/benchmarks.md#scans). The scan's
+	 * last frame reads them all again, but may skip the inside of items in the largest tables, from 32 entries on. A
+	 * crash can split a transfer that changes only a field of such an item, such as a stack's count.
+	 * @fix Use `TradeAsync` for such transfers, or replace the item's table instead of changing it. Or store less, or
+	 * allow longer frames with [`SCAN_FRAME_SECONDS`](moving-over.md#what-differs).
 	 */
 	slow_scan: "warning",
 	/**
 	 * `Data` holds something that Roblox cannot store, or that would load differently: a function, an Instance, a
-	 * metatable, invalid UTF-8, a list with gaps or named keys. Baton [saves the rest](moving-over.md#what-differs),
-	 * unless `Data` exceeds 4 MB.
-	 * @fix Fix the value at the path that the message names.
+	 * metatable, invalid UTF-8, a list with gaps or named keys, or a string or buffer whose growth takes the record
+	 * past 4 MB. Baton [saves the rest](moving-over.md#what-differs). If the data exceeds 4 MB even without that growth,
+	 * nothing is saved.
+	 * @fix Fix the value at the path that the message names. Limit the length of all text from clients.
 	 */
 	value_not_storable: "warning",
 	/**

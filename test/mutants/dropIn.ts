@@ -1,3 +1,4 @@
+import { LastLook } from "../../src/dropIn/lastLook";
 import { Scanner } from "../../src/dropIn/scanner";
 import { Session } from "../../src/dropIn/session";
 import { DropInWait } from "../../src/frontEnd/dropInWait";
@@ -127,5 +128,24 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		name: "a load asks for the session of a newer one",
 		rules: ["S30"],
 		breaks: (load) => replace(waits(load), "waitsFor", () => () => true),
+	},
+	{
+		name: "a scan that spans frames takes no last look",
+		rules: ["S33"],
+		scriptedOnly: "no scan of the search spans frames",
+		breaks: (load) =>
+			replace(sessions(load), "scan", (scan) => (session, pass, look) => {
+				if (look?.least === undefined) scan(session, pass, look);
+			}),
+	},
+	{
+		name: "a last look skims a profile that has a newer snapshot",
+		rules: ["S33"],
+		scriptedOnly: "no scan of the search spans frames",
+		breaks: (load) => {
+			const looks = classOf<LastLook>(load, "src/dropIn/lastLook", "LastLook");
+			replace(looks, "keep", (keep) => (look, owner, _snapshot, tables) => keep(look, owner, owner, tables));
+			replace(looks, "tablesOf", (tablesOf) => (look, owner) => tablesOf(look, owner, owner));
+		},
 	},
 ];

@@ -27,10 +27,18 @@ async function timeCommits(place: string, seed: number): Promise<{ costs: Array<
 		}),
 	);
 	const costTable = markdownTable([
-		["Players", "Scan, ms", "Stored trade, scans", "Cancelled trade, scans", "A spammer's share of a core"],
-		...costs.map(({ beside, isPlaying, scanSeconds, committedScans, cancelledScans, spamShare }) => [
+		[
+			"Players",
+			"Scan, ms",
+			"Last look, scans",
+			"Stored trade, scans",
+			"Cancelled trade, scans",
+			"A spammer's share of a core",
+		],
+		...costs.map(({ beside, isPlaying, scanSeconds, lookScans, committedScans, cancelledScans, spamShare }) => [
 			`50 of ${beside}, ${isPlaying ? "playing" : "idle"}`,
 			(1000 * scanSeconds).toFixed(0),
+			lookScans.toFixed(2),
 			committedScans.toFixed(2),
 			cancelledScans.toFixed(2),
 			`${(100 * spamShare).toFixed(0)} %`,
@@ -52,12 +60,22 @@ export async function benchScans(place: string, options: TradesOptions, crashes:
 		}),
 	);
 	const table = markdownTable([
-		["Players", "Longest frame, ms", "Lost, s", "Crashes with a split transfer"],
-		...results.map(({ scanned, frameSeconds, lostSeconds, tornCrashes }) => [
+		[
+			"Players",
+			"Longest frame, ms",
+			"Last look, scans",
+			"Lost, s",
+			"Split currency",
+			"Split item",
+			"Split stack",
+			"Split field",
+		],
+		...results.map(({ scanned, frameSeconds, lookScans, lostSeconds, tornCrashes }) => [
 			scanned,
 			(1000 * frameSeconds).toFixed(0),
+			lookScans > 0 ? lookScans.toFixed(2) : "none",
 			lostSeconds.toFixed(1),
-			`${tornCrashes} of ${crashes}`,
+			...(["currency", "item", "stack", "field"] as const).map((kind) => `${tornCrashes[kind]} of ${crashes}`),
 		]),
 	]);
 	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the servers of --scans", table);

@@ -13,9 +13,9 @@ import { canonical, ODD } from "./programs";
 
 type Table = Map<defined, unknown>;
 
-/** Plays `body` with a scanner of sessions whose scans take so long. Returns the moments of all scans and commits. */
+/** Plays `body` with a scanner of sessions whose scans take so long. Returns the moments of its calls to them. */
 function passes(sessions: number, secondsEach: number, body: (scanner: Scanner, world: World) => void) {
-	const seen = { scans: new Array<number>(), commits: new Array<number>(), warnings: 0 };
+	const seen = { scans: new Array<number>(), looks: new Array<number>(), commits: new Array<number>(), warnings: 0 };
 	simulate({}, (world) => {
 		const server = world.startServer();
 		const clock = new ScanClock(() => world.now());
@@ -23,7 +23,11 @@ function passes(sessions: number, secondsEach: number, body: (scanner: Scanner, 
 		server.run(() => {
 			for (const _ of $range(1, sessions)) {
 				scanner.add({
-					scan() {
+					scan(_pass, look) {
+						if (look?.least !== undefined) {
+							seen.looks.push(world.now());
+							return;
+						}
 						seen.scans.push(world.now());
 						clock.charge(secondsEach);
 					},
@@ -44,16 +48,18 @@ function saveWithoutPause(scanner: Scanner, world: World): void {
 
 export = () => {
 	it("keeps a pass of up to 25 ms in one frame, and the passes of saves within 5 % of the time", () => {
-		const { scans, warnings } = passes(10, 0.0024, saveWithoutPause);
+		const { scans, looks, warnings } = passes(10, 0.0024, saveWithoutPause);
+		same(looks.size(), 0, "last looks");
 		same(scans[9], scans[0], "the last scan's moment");
 		must(scans.size() * 0.0024 <= 0.05 * 11, `${scans.size()} scans`);
 		same(warnings, 0, "warnings");
 	});
 
-	it("spreads a longer pass over frames of 25 ms, commits it at once, and warns once", () => {
-		const { scans, commits, warnings } = passes(10, 0.01, saveWithoutPause);
+	it("spreads a longer pass over frames of 25 ms, commits it in the frame of its last look, and warns once", () => {
+		const { scans, looks, commits, warnings } = passes(10, 0.01, saveWithoutPause);
 		must(scans[11] === scans[10] && scans[12] > scans[11], "two scans a frame");
-		same(commits[10], scans[19], "the first commit's moment");
+		must(looks[10] > scans[19] && looks[19] === looks[10], "a frame of its own for the last look");
+		same(commits[10], looks[19], "the first commit's moment");
 		same(warnings, 1, "warnings");
 	});
 
