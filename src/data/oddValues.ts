@@ -29,7 +29,7 @@ export function escapeNumber(value: number): number | string {
 
 /** Whether a text is a marker, followed by any number of quotes. Pure. */
 export function readsAsMarker(text: string): boolean {
-	if (string.byte(text)[0] !== FIRST_BYTE) return false;
+	if (string.byte(text)[0] !== FIRST_BYTE || text.sub(1, PREFIX.size()) !== PREFIX) return false;
 	const [stem] = text.match("^([^']*)'*$");
 	return stem === GAP || NUMBERS.has(stem);
 }

@@ -2,6 +2,7 @@ import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "../frontEnd
 import { copyOf } from "./copy";
 import { normalize } from "./normalize";
 import { Report } from "./report";
+import { SizeGuard } from "./sizeGuard";
 
 /** Roblox rejects a write with more user ids or metadata than this. */
 const MAX_USER_IDS = 4;
@@ -26,14 +27,26 @@ function problemOf(name: keyof Carried, value: object, { http }: Platform): stri
 
 /**
  * Returns storable copies of the profile fields in `live` (user ids, metadata, tags) that differ from `last`, or
- * undefined if none does. Does not yield.
+ * undefined if none does. `tagGuard` limits the meta tags, the only one of them that can be large. Does not yield.
  */
-export function changedFields(live: Carried, last: Carried, platform: Platform, report: Report): Carried | undefined {
+export function changedFields(
+	live: Carried,
+	last: Carried,
+	platform: Platform,
+	report: Report,
+	tagGuard?: SizeGuard,
+): Carried | undefined {
 	let changed: Carried | undefined;
 	for (const name of NAMES) {
 		const value = live[name];
-		if (typeOf(value) !== "table" || sameData(unescapeOdd(last[name]), value)) continue;
-		const normal = normalize(value!, last[name], { root: name, report });
+		const guard = name === "MetaTags" ? tagGuard : undefined;
+		if (typeOf(value) !== "table" || sameData(unescapeOdd(last[name]), value)) {
+			guard?.clear();
+			continue;
+		}
+		const whole = normalize(value!, last[name], { root: name, report, isValidText: guard?.isValidText });
+		const normal = guard?.fit(whole, last[name]!) ?? whole;
+		guard?.tell(name, report);
 		const problem = problemOf(name, normal, platform);
 		if (problem !== undefined) report(name, problem, "skipped");
 		else if (!sameData(normal, last[name])) changed = { ...changed, [name]: copyOf(normal) };

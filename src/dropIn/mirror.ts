@@ -2,9 +2,19 @@ import { draftOf, readsAsMarker, Sources, tryFold, unescapeOdd } from "../frontE
 import { LastLook } from "./lastLook";
 import { normalize } from "./normalize";
 import { Report, TOO_LARGE } from "./report";
+import { SizeGuard } from "./sizeGuard";
+
+type Table = Map<defined, unknown>;
 
 /** Validates and deep-freezes data, like `DataGate.validate`. Returns true if it is valid. */
 export type Validate = (data: object, before: object) => boolean;
+
+/** The space that a record has for `Data`, beside the profile's other fields. */
+export interface Limit {
+	/** Returns true if validated data fits. */
+	readonly fits: (data: object) => boolean;
+	readonly guard: SizeGuard;
+}
 
 /**
  * Keeps a frozen snapshot of a `Data` table that the game changes in place. No method yields.
@@ -32,6 +42,7 @@ export class Mirror {
 		private snapshot: object,
 		private readonly validate: Validate,
 		private readonly report: Report,
+		private readonly limit?: Limit,
 	) {}
 
 	/** Returns a writable copy of the snapshot, for the game. */
@@ -54,9 +65,35 @@ export class Mirror {
 			return this.snapshot;
 		}
 		const data = live as object;
-		if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources), look)) return this.snapshot;
-		if (!this.take(this.normalized(data, undefined), look)) this.report("Data", TOO_LARGE, "skipped");
+		// While values are withheld, the data is probably still too large, and finding that out by validation is slow.
+		if (!this.isPartial()) {
+			if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources), look))
+				return this.snapshot;
+		}
+		const draft = this.normalized(data, undefined);
+		if (!this.isPartial() && this.take(draft, look)) return this.snapshot;
+		if (!this.takeFitted(draft)) this.report("Data", TOO_LARGE, "skipped");
 		return this.snapshot;
+	}
+
+	/** Returns true if the last scan has withheld a value for its size. */
+	public isPartial(): boolean {
+		return this.limit !== undefined && !this.limit.guard.withheld.isEmpty();
+	}
+
+	/**
+	 * Returns a function that goes back to the current snapshot, for when the game's tables are rolled back. Otherwise
+	 * a value's last good one could be from a change that was undone.
+	 */
+	public checkpoint(): () => void {
+		const { snapshot, isStale } = this;
+		const guard = this.limit?.guard;
+		const withheld = guard?.withheld;
+		return () => {
+			this.snapshot = snapshot;
+			this.isStale = isStale;
+			if (guard !== undefined) guard.withheld = withheld!;
+		};
 	}
 
 	private take(draft: object, look: LastLook | undefined): boolean {
@@ -69,12 +106,39 @@ export class Mirror {
 		const large = look?.tablesOf(this, this.snapshot);
 		const [folded, changed] = tryFold(draft, this.snapshot, this.sources, onText, large);
 		if (hasRawText) return false;
-		if (folded !== this.snapshot && !this.validate(folded, this.snapshot)) return false;
-		for (const [value, made] of changed) this.sources.set(value, made);
-		this.snapshot = folded;
-		this.isStale = false;
+		const isNew = folded !== this.snapshot;
+		if (isNew && (!this.validate(folded, this.snapshot) || this.limit?.fits(folded) === false)) return false;
+		this.adopt(folded, changed);
 		if (large !== undefined) look!.keep(this, folded, large);
 		return true;
+	}
+
+	/** Like {@link take} for a normalized draft, but withholds the growth that does not fit (rule S34). */
+	private takeFitted(draft: object): boolean {
+		const { limit, sources, snapshot } = this;
+		if (limit === undefined) return false;
+		const originals = new Map<object, object>();
+		const fitted = limit.guard.fit(draft, snapshot, sources, originals);
+		const [folded, changed] = tryFold(fitted, snapshot, sources);
+		if (folded !== snapshot && !this.validate(folded, snapshot)) return false;
+		this.adopt(folded, changed);
+		this.link(fitted as Table, folded as Table, originals);
+		limit.guard.tell("Data", this.report);
+		return true;
+	}
+
+	/** Links each game table that has a withheld value to its snapshot, so that it is recognized after it moves. */
+	private link(copy: Table, made: Table, originals: ReadonlyMap<object, object>): void {
+		const original = originals.get(copy);
+		if (original === undefined) return;
+		this.sources.set(original, made);
+		for (const [key, child] of copy) this.link(child as Table, made.get(key) as Table, originals);
+	}
+
+	private adopt(snapshot: object, changed: Sources): void {
+		for (const [value, made] of changed) this.sources.set(value, made);
+		this.snapshot = snapshot;
+		this.isStale = false;
 	}
 
 	private lastOf(live: object): object | undefined {
@@ -88,6 +152,7 @@ export class Mirror {
 			root: "Data",
 			report: this.report,
 			trusted,
+			isValidText: this.limit?.guard.isValidText,
 			onLoss: () => (this.losses += 1),
 			lastOf: (value) => this.lastOf(value),
 			onCopied: (original, copy) => {

@@ -29,6 +29,8 @@ export interface NormalizeOptions {
 	 * elements may have moved.
 	 */
 	readonly lastOf?: (value: object) => object | undefined;
+	/** Returns true for a string that is known to be valid UTF-8. */
+	readonly isValidText?: (text: string) => boolean;
 	/** Called for each value that is left out. */
 	readonly onLoss?: () => void;
 	/** Called for each table that had to be copied. */
@@ -76,11 +78,15 @@ function tell(
 	return undefined;
 }
 
+function isValid(text: string, { isValidText }: Walk): boolean {
+	return isValidText?.(text) === true || isUtf8(text);
+}
+
 /** Returns the storable form of one field or element, or undefined if there is none. */
 function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): unknown {
 	const kind = typeOf(value);
 	if (kind === "number") return escapeNumber(value as number);
-	if (kind === "string" && isUtf8(value as string)) return escapeText(value as string);
+	if (kind === "string" && isValid(value as string, walk)) return escapeText(value as string);
 	if (kind === "boolean" || kind === "buffer") return value;
 	const { path, open } = walk;
 	path.push(key);
@@ -105,7 +111,7 @@ function nameOf(key: defined, others: Table, walk: Walk): string | undefined {
 	if (typeIs(key, "number")) return string.format("%d", key);
 	if (!typeIs(key, "string"))
 		return tell(walk, `has a key that is neither a number nor a string, but a ${typeOf(key)}`, "skipped");
-	if (isUtf8(key)) return key;
+	if (isValid(key, walk)) return key;
 	tell(walk, "has a key that is not valid UTF-8", "repaired");
 	let name = repairedUtf8(key);
 	while (rawget(others, name) !== undefined) name += utf8.char(0xfffd);

@@ -5,6 +5,7 @@ export const EFFECTS = {
 } as const;
 
 export const TOO_LARGE = "is larger than a record's 4 MB";
+export const HAS_GROWN = "has grown too large for a record's 4 MB; limit its length";
 
 /**
  * Reports that the value at `path` cannot be stored unchanged. Without `effect`, it is converted as Roblox would

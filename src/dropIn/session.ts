@@ -1,4 +1,5 @@
 import {
+	BatonError,
 	Carried,
 	Checkpoint,
 	currentRun,
@@ -26,6 +27,7 @@ import { Library } from "./library";
 import { Author, Overwrites } from "./overwrites";
 import { Stored } from "./rawStore";
 import { RemovedFields } from "./removedFields";
+import { TOO_LARGE } from "./report";
 import { Saves } from "./saves";
 import { Scanned, Scanner, scannerOf } from "./scanner";
 import { Snapshots, Tables } from "./snapshots";
@@ -342,7 +344,7 @@ export class Session implements Scanned {
 
 	/**
 	 * Scans and stages a trade's outcome. `before` is the snapshot from before the trade. Returns false if the data is
-	 * too large.
+	 * too large to be saved whole.
 	 */
 	public scanOutcome(author: Author, before: object): boolean {
 		const { host, snapshots } = this;
@@ -355,7 +357,7 @@ export class Session implements Scanned {
 			if (!host.isFilling()) snapshots.take(host);
 			this.checkOverwrites(snapshots.data);
 		}
-		return !snapshots.isRefused();
+		return !snapshots.isRefused() && !snapshots.isPartial();
 	}
 
 	/**
@@ -383,6 +385,7 @@ export class Session implements Scanned {
 		const [data, fields] = [host.data(), host.fields()];
 		const tables = new Checkpoint([{ data, fields }], false, [{ data: snapshot }]);
 		const restoreWatch = this.overwrites.checkpoint();
+		const restoreSnapshot = this.snapshots.checkpoint();
 		return {
 			// If the game has assigned a new `Data` or changed another field, report `host` as the changed table.
 			changed: () => (host.data() === data && sameData(host.fields(), fields) ? tables.changed() : [host]),
@@ -390,6 +393,7 @@ export class Session implements Scanned {
 				tables.restore();
 				host.assign(data, fields);
 				restoreWatch();
+				restoreSnapshot();
 			},
 		};
 	}
@@ -433,15 +437,15 @@ export class Session implements Scanned {
 
 	/**
 	 * Runs an escrow step. `change` edits `Data` in place, and returns the new set of open requests. If it returns
-	 * undefined or throws, `Data` is rolled back. `by` is the game's function, for warnings. Does not yield. Rethrows
-	 * the errors of `change`.
+	 * undefined or throws, `Data` is rolled back. So is a step that is too large to be saved whole, which returns
+	 * `invalid_data`. `by` is the game's function, for warnings. Does not yield. Rethrows the errors of `change`.
 	 */
 	public changeWithRequests(
 		what: string,
 		change: (data: object) => OpenRequests | undefined,
 		by: Callback,
 		role: Role,
-	): void {
+	): BatonError | undefined {
 		const { host, snapshots } = this;
 		const { library, onEscrow } = this.context;
 		const { platform } = library;
@@ -452,10 +456,11 @@ export class Session implements Scanned {
 		const before = snapshots.peek(host);
 		this.checkOverwrites(before);
 		const checkpoint = new Checkpoint([data]);
+		let isKept = false as boolean;
 		const keeps = (ran: Ran<OpenRequests | undefined>): boolean => {
-			if (ran.ok && ran.value !== undefined) return true;
-			checkpoint.restore();
-			return false;
+			isKept = ran.ok && ran.value !== undefined && snapshots.setRequests(ran.value, host, before);
+			if (!isKept) checkpoint.restore();
+			return isKept;
 		};
 		let run!: FunctionRun;
 		const ran = runFunction(platform, { role, by, keeps }, () => {
@@ -463,16 +468,17 @@ export class Session implements Scanned {
 			run.coversDropIns = true;
 			return change(data);
 		});
-		if (ran.ok && ran.value !== undefined) {
-			snapshots.setRequests(ran.value);
+		if (isKept) {
 			this.overwrites.note({ what, by, cure: ESCROW_CURE }, before, snapshots.peek(host));
 			onEscrow.fire(host.profile);
-			return deliverPending();
+			deliverPending();
+			return undefined;
 		}
 		deliverPending();
 		// A send or commit that the step has spawned must fail, even if its edits of other profiles are kept.
 		run.failure = "undone";
-		valueOf(ran, `the function given to ${what}`, 0);
+		if (valueOf(ran, `the function given to ${what}`, 0) === undefined) return undefined;
+		return this.core.refusal(`after ${what}, Data ${TOO_LARGE}; store less`);
 	}
 
 	/** Fires `OnSave`, whose listeners may copy the game's state into `Data`. */

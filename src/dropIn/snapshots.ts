@@ -1,14 +1,28 @@
-import { Carried, escapeOdd, FrontSession, OpenRequests, Platform, RawRecord, unescapeOdd } from "../frontEnd";
+import {
+	Carried,
+	escapeOdd,
+	FrontSession,
+	jsonBytes,
+	MAX_DATA_BYTES,
+	OpenRequests,
+	Platform,
+	RawRecord,
+	unescapeOdd,
+} from "../frontEnd";
 import { changedFields, fieldsOf } from "./fields";
 import { LastLook } from "./lastLook";
 import { Mirror } from "./mirror";
 import { Report, TOO_LARGE } from "./report";
+import { SizeGuard } from "./sizeGuard";
 
 /** The tables of a profile that the game changes in place. */
 export interface Tables {
 	data(): unknown;
 	fields(): Carried;
 }
+
+/** Room for the names under which the other fields and the requests are stored beside `Data`. */
+const NAME_BYTES = 64;
 
 const isEmpty = (value: unknown): boolean => typeIs(value, "table") && next(value)[0] === undefined;
 
@@ -25,6 +39,12 @@ export class Snapshots {
 	/** The player's unsettled escrow requests, in storable form. They are saved together with `Data`. */
 	private pending?: OpenRequests;
 	private readonly mirror: Mirror;
+	private readonly dataGuard: SizeGuard;
+	private readonly tagGuard: SizeGuard;
+	/** The snapshot of `Data` beside which `tagGuard` has to fit the meta tags. */
+	private besideTags?: object;
+	/** The bytes that `fields` and `pending` leave for `Data`. Undefined after a change to them. */
+	private knownRoom?: number;
 	private isTooLarge = false;
 	private isPeeking = false;
 	/** True if the last staged snapshot was discarded, or the open escrow requests have changed since it was taken. */
@@ -44,12 +64,18 @@ export class Snapshots {
 		this.data = core.latest();
 		this.pending = core.requests();
 		this.fields = escapeOdd(fieldsOf(record)) as Carried;
+		this.dataGuard = new SizeGuard(platform.http, () => this.room());
+		this.tagGuard = new SizeGuard(
+			platform.http,
+			() => this.room() + jsonBytes(platform.http, this.fields.MetaTags) - core.bytesOf(this.besideTags!),
+		);
 		this.mirror = new Mirror(
 			this.data,
 			(snapshot, before) => core.accepts(snapshot, before),
 			(...args) => {
 				if (!this.isPeeking) report(...args);
 			},
+			{ fits: (snapshot) => this.fits(snapshot), guard: this.dataGuard },
 		);
 	}
 
@@ -62,10 +88,37 @@ export class Snapshots {
 		return unescapeOdd(this.pending) as OpenRequests | undefined;
 	}
 
-	/** Sets the open requests for the next snapshot. */
-	public setRequests(requests: OpenRequests): void {
-		this.pending = escapeOdd(requests) as OpenRequests;
-		this.isOutdated = true;
+	/**
+	 * Sets the open requests for the next snapshot, after an escrow step has changed the tables. `before` is the
+	 * snapshot from before the step. Returns false and changes nothing if the step cannot be saved whole.
+	 */
+	public setRequests(requests: OpenRequests, tables: Tables, before: object): boolean {
+		const { mirror, dataGuard, pending } = this;
+		const wasStorable = !mirror.isStale && this.fits(before);
+		const withheld = new Set(dataGuard.withheld.map(({ content }) => content));
+		const rewind = mirror.checkpoint();
+		this.setPending(escapeOdd(requests) as OpenRequests);
+		const after = this.peek(tables);
+		const isStorable = !mirror.isStale && this.fits(after);
+		if ((isStorable || !wasStorable) && dataGuard.withheld.every(({ content }) => withheld.has(content))) {
+			this.isOutdated = true;
+			return true;
+		}
+		this.setPending(pending);
+		rewind();
+		return false;
+	}
+
+	/** Returns a function to call when the game's tables are rolled back to their current state. */
+	public checkpoint(): () => void {
+		const { fields, carried } = this;
+		const rewind = this.mirror.checkpoint();
+		return () => {
+			rewind();
+			this.fields = fields;
+			this.carried = carried;
+			this.knownRoom = undefined;
+		};
 	}
 
 	/**
@@ -77,13 +130,14 @@ export class Snapshots {
 		// If `Data` cannot be stored, do not stage the other fields either. Otherwise a message or purchase would be
 		// saved as processed without its effect on `Data`.
 		if (this.mirror.isStale || this.isTornDown(data, isLate)) return;
-		const changed = changedFields(tables.fields(), this.fields, this.platform, this.report);
+		const changed = this.changedFields(tables, data);
 		if (data === this.data && changed === undefined && !this.isOutdated) return;
 		this.isOutdated = false;
 		this.data = data;
 		if (changed !== undefined) {
 			this.fields = { ...this.fields, ...changed };
 			this.carried = { ...this.carried, ...changed };
+			this.knownRoom = undefined;
 		}
 		this.isTooLarge = !this.core.stage(data, { CKCarried: this.carried, CKEscrow: this.pending });
 		if (this.isTooLarge) this.report("Data", TOO_LARGE, "skipped");
@@ -119,11 +173,7 @@ export class Snapshots {
 	public isBehind(tables: Tables): boolean {
 		const data = this.mirror.scan(tables.data());
 		if (this.mirror.isStale || this.isTornDown(data)) return false;
-		return (
-			this.isOutdated ||
-			data !== this.data ||
-			changedFields(tables.fields(), this.fields, this.platform, this.report) !== undefined
-		);
+		return this.isOutdated || data !== this.data || this.changedFields(tables, data) !== undefined;
 	}
 
 	/** Returns true if the tables could not be stored at the last scan. */
@@ -131,9 +181,33 @@ export class Snapshots {
 		return this.wasRefused ?? (this.mirror.isStale || this.isTooLarge);
 	}
 
+	/** Returns true if the last snapshot has withheld a value for its size. */
+	public isPartial(): boolean {
+		return this.mirror.isPartial() || !this.tagGuard.withheld.isEmpty();
+	}
+
 	/** Returns the number of unstorable values in `Data` that the last snapshot left out. */
 	public losses(): number {
 		return this.mirror.losses;
+	}
+
+	private setPending(pending: OpenRequests | undefined): void {
+		this.pending = pending;
+		this.knownRoom = undefined;
+	}
+
+	private room(): number {
+		const { fields, pending } = this;
+		return (this.knownRoom ??= MAX_DATA_BYTES - NAME_BYTES - jsonBytes(this.platform.http, { fields, pending }));
+	}
+
+	private fits(data: object): boolean {
+		return this.core.bytesOf(data, this.room()) <= this.room();
+	}
+
+	private changedFields(tables: Tables, data: object): Carried | undefined {
+		this.besideTags = data;
+		return changedFields(tables.fields(), this.fields, this.platform, this.report, this.tagGuard);
 	}
 
 	/**

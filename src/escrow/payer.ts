@@ -72,10 +72,7 @@ function dropInPayer({ id }: DropInDriver, own: DropInSession): Payer {
 		session,
 		requests: () => own.requests() ?? {},
 		closedError,
-		change: (what, role, change, by = change) => {
-			own.changeWithRequests(what, change, by, role);
-			return undefined;
-		},
+		change: (what, role, change, by = change) => own.changeWithRequests(what, change, by, role),
 		startSave: () => own.save(true),
 	};
 }

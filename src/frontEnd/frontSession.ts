@@ -1,3 +1,4 @@
+import { BatonError } from "../errors";
 import { DataGate } from "../record/dataGate";
 import { OpenRequests, requestsIn } from "../record/openRequests";
 import { Attachments } from "../record/payload";
@@ -44,6 +45,17 @@ export class FrontSession {
 	 */
 	public accepts(data: object, before: object): boolean {
 		return this.gate.validate(this.session.key, data, before).success;
+	}
+
+	/** Returns the JSON size of accepted data. A result of at most `enough` may be only an upper bound. */
+	public bytesOf(data: object, enough = 0): number {
+		const rough = this.gate.roughBytesOf(data);
+		return rough <= enough ? rough : this.gate.bytesOf(data);
+	}
+
+	/** Returns the `invalid_data` error for a change that was undone because of `problem`. */
+	public refusal(problem: string): BatonError {
+		return this.gate.refusal(this.session.key, { text: problem }).error;
 	}
 
 	/**

@@ -1,6 +1,8 @@
 import { LastLook } from "../../src/dropIn/lastLook";
 import { Scanner } from "../../src/dropIn/scanner";
 import { Session } from "../../src/dropIn/session";
+import { SizeGuard } from "../../src/dropIn/sizeGuard";
+import { Snapshots } from "../../src/dropIn/snapshots";
 import { DropInWait } from "../../src/frontEnd/dropInWait";
 import { FrontStore } from "../../src/frontEnd/frontStore";
 import { Handoff } from "../../src/handoff/handoff";
@@ -13,6 +15,7 @@ import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
 const waits = (load: Load) => classOf<ForeignWait>(load, "src/sharing/foreignWait", "ForeignWait");
+const snapshots = (load: Load) => classOf<Snapshots>(load, "src/dropIn/snapshots", "Snapshots");
 const sessions = (load: Load) => classOf<Session>(load, "src/dropIn/session", "Session");
 
 /** ProfileStore's and ProfileService's API on Baton. */
@@ -147,5 +150,24 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 			replace(looks, "keep", (keep) => (look, owner, _snapshot, tables) => keep(look, owner, owner, tables));
 			replace(looks, "tablesOf", (tablesOf) => (look, owner) => tablesOf(look, owner, owner));
 		},
+	},
+	{
+		name: "one oversized value stops all saves",
+		rules: ["S34"],
+		scriptedOnly: "the search allows what the original does with data over 4 MB",
+		breaks: (load) =>
+			replace(classOf<SizeGuard>(load, "src/dropIn/sizeGuard", "SizeGuard"), "fit", () => (_guard, data) => data),
+	},
+	{
+		name: "a trade is saved without its oversized value",
+		rules: ["S34"],
+		scriptedOnly: "no trade of the search's games is over 4 MB",
+		breaks: (load) => replace(snapshots(load), "isPartial", () => () => false),
+	},
+	{
+		name: "an undone trade's values count as the last good ones",
+		rules: ["S34"],
+		scriptedOnly: "no trade of the search's games is over 4 MB",
+		breaks: (load) => replace(snapshots(load), "checkpoint", () => () => () => {}),
 	},
 ];

@@ -140,6 +140,14 @@ export = () => {
 				const other = new Lobby(world);
 				same(takeGifts(other, other.start()).Data.coins, 5, "coins");
 			}));
+
+		it("if the data with its effect cannot be saved at all [long]", () =>
+			play((lobby, world) => {
+				send(lobby, 5);
+				takeGifts(lobby, lobby.start()).Data.odd = table.create(70_000, "x".rep(60));
+				const other = new Lobby(world);
+				same(takeGifts(other, other.start()).Data.coins, 5, "coins");
+			}));
 	});
 
 	it("tells an ended profile of its save, also after a rejoin", () =>

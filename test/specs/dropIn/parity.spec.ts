@@ -364,7 +364,8 @@ export = () => {
 				const profile = lobby.start();
 				let heard = 0;
 				profile.OnAfterSave.Connect(() => heard++);
-				profile.Data.odd = "x".rep(4_200_000);
+				// Short strings are never withheld, so nothing of this can be saved.
+				profile.Data.odd = table.create(70_000, "x".rep(60));
 				world.wait(15);
 				lobby.errors.clear();
 				profile.Data.coins = 5;
