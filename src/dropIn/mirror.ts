@@ -58,6 +58,8 @@ export class Mirror {
 	 * stored. `look` is given if the scan of all profiles may span frames.
 	 */
 	public scan(live: unknown, look?: LastLook): object {
+		// Data that was too large at the last scan probably still is, and finding that out by validation is slow.
+		const mayFit = this.limit === undefined || !(this.isStale || this.isPartial());
 		this.isStale = true;
 		this.losses = 0;
 		if (typeOf(live) !== "table") {
@@ -65,13 +67,12 @@ export class Mirror {
 			return this.snapshot;
 		}
 		const data = live as object;
-		// While values are withheld, the data is probably still too large, and finding that out by validation is slow.
-		if (!this.isPartial()) {
+		if (mayFit) {
 			if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources), look))
 				return this.snapshot;
 		}
 		const draft = this.normalized(data, undefined);
-		if (!this.isPartial() && this.take(draft, look)) return this.snapshot;
+		if (mayFit && this.take(draft, look)) return this.snapshot;
 		if (!this.takeFitted(draft)) this.report("Data", TOO_LARGE, "skipped");
 		return this.snapshot;
 	}

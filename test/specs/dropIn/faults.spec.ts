@@ -144,7 +144,7 @@ export = () => {
 		it("if the data with its effect cannot be saved at all [long]", () =>
 			play((lobby, world) => {
 				send(lobby, 5);
-				takeGifts(lobby, lobby.start()).Data.odd = table.create(70_000, "x".rep(60));
+				takeGifts(lobby, lobby.start()).Data.odd = table.create(12_000, "\x01".rep(60));
 				const other = new Lobby(world);
 				same(takeGifts(other, other.start()).Data.coins, 5, "coins");
 			}));

@@ -36,7 +36,7 @@ interface Scene {
 	readonly store: StoreOfProfiles<Data>;
 	readonly scanner: Scanner;
 	readonly warnings: ReadonlyArray<string>;
-	readonly wait: (seconds: number) => void;
+	readonly pause: (seconds: number) => void;
 	/** Yields for one scan, and calls `between` in a frame after Ann's first read and before Bob's. */
 	readonly scan: (between: () => void) => void;
 }
@@ -81,7 +81,7 @@ function play(body: (scene: Scene) => void, gapFrames = 3): void {
 				scanner.hurry();
 				scanner.awaitPass(pass);
 			};
-			body({ ann, bob, library, store, scanner, warnings: server.warnings, wait: platform.task.wait, scan });
+			body({ ann, bob, library, store, scanner, warnings: server.warnings, pause: platform.task.wait, scan });
 		});
 	});
 }
@@ -136,7 +136,7 @@ export = () => {
 					pay(ann, cat);
 				});
 				must(cat !== undefined, "the load ended during the scan");
-				expectCurrent(ann, cat!);
+				expectCurrent(ann, cat);
 			}, 30));
 
 		it("includes a transfer right after a session's end", () =>
@@ -182,7 +182,7 @@ export = () => {
 			}));
 
 		it("ends before a trade during it, and brings back nothing from before that", () =>
-			play(({ ann, bob, store, scanner, scan, wait }) => {
+			play(({ ann, bob, store, scanner, scan, pause }) => {
 				let answer: boolean | undefined;
 				scan(() => {
 					// A trade looks at the tables of every session, which the stand-ins do not have.
@@ -193,7 +193,7 @@ export = () => {
 						bob.Data.chest[5].count++,
 					]);
 				});
-				wait(10);
+				pause(10);
 				same(answer, true, "the answer");
 				expectCurrent(ann, bob);
 			}));

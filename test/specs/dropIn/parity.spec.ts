@@ -365,7 +365,7 @@ export = () => {
 				let heard = 0;
 				profile.OnAfterSave.Connect(() => heard++);
 				// Short strings are never withheld, so nothing of this can be saved.
-				profile.Data.odd = table.create(70_000, "x".rep(60));
+				profile.Data.odd = table.create(12_000, "\x01".rep(60));
 				world.wait(15);
 				lobby.errors.clear();
 				profile.Data.coins = 5;
