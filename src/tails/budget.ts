@@ -62,6 +62,11 @@ export function roomFor(players: number, isSpillDown: boolean): number {
 	return isSpillDown ? max : math.min(max, THRIFTY_SERVER_BYTES + players * THRIFTY_PLAYER_BYTES);
 }
 
+/** Returns the seconds between writes of a log that is too large for every heartbeat, or else 0. Pure. */
+export function pacedPeriod(bytes: number): number {
+	return bytes > STEADY_SPILL_BYTES && bytes <= MAX_SPILL_BYTES ? bytes / SPILL_BYTES_A_SECOND : 0;
+}
+
 /**
  * Limits the DataStore writes that the write-ahead log causes: writes of the log itself, and early saves that shrink
  * it. No method yields.

@@ -115,6 +115,11 @@ export class Coverage {
 		this.covered = { at: roundAt };
 	}
 
+	/** Call this when a log write waits for its rate limit, so that {@link watchRound} does not take that for a hang. */
+	public onPaced(): void {
+		if (this.failures === 0) this.covered = { at: this.covered.at };
+	}
+
 	public onFailed(failure: Failure): void {
 		this.failures += 1;
 		if (this.isDown() && this.status().isEnabled) this.report(failure.cause, failure.detail);

@@ -13,7 +13,7 @@ import { isBroken, reportBug } from "../util/invariant";
 import { Metric } from "../util/metrics";
 import { Signal } from "../util/signal";
 import { TAILS } from "../util/timing";
-import { roomFor } from "./budget";
+import { pacedPeriod, roomFor } from "./budget";
 import { RETRY_SECONDS } from "./chooseStore";
 import { Coverage } from "./coverage";
 import { GenerationWriter, Round, RoundOutcome, WriterContext } from "./generationWriter";
@@ -292,6 +292,11 @@ export class Tails {
 		return this.writer.built.store === "spill" || this.writer.prefersSpill();
 	}
 
+	/** Returns the seconds between log writes while only their rate limit delays them, or else 0. Does not yield. */
+	public pacedPeriod(): number {
+		return this.coverage.failures === 0 ? pacedPeriod(this.writer.built.bytes) : 0;
+	}
+
 	/** See `TailSlots.isRedoValid`. Does not yield. */
 	public isRedoValid(): boolean {
 		return this.slots.isRedoValid();
@@ -475,7 +480,10 @@ export class Tails {
 		if (outcome.kind === "postponed") {
 			this.next.isAwaited ||= outcome.isAwaited === true;
 			this.schedule(outcome.seconds);
-			if (outcome.isTooLarge === true) this.pacedUntil = this.platform.clock() + outcome.seconds;
+			if (outcome.isTooLarge === true) {
+				this.pacedUntil = this.platform.clock() + outcome.seconds;
+				coverage.onPaced();
+			}
 		} else if (outcome.kind === "failed") {
 			if ((coverage.failures === 0 || writer.isEnding) && built.store === "spill") this.schedule(RETRY_SECONDS);
 			const { quickTries = 0 } = this;

@@ -34,6 +34,12 @@ export const room: ReadonlyArray<RuleMutant> = [
 			}),
 	},
 	{
+		name: "the wait for a paced log makes a commit late",
+		rules: ["E7"],
+		scriptedOnly: "no game has both a paced log and commits without a redo record",
+		breaks: (load) => replace(tailsIn(load), "pacedPeriod", () => () => 0),
+	},
+	{
 		name: "an early save uses the quota that the release needs",
 		rules: ["T5.6"],
 		scriptedOnly: "the last log then keeps the changes",

@@ -69,6 +69,7 @@ export class RedoParticipant {
 			commit,
 			markers: () => (context.tails !== undefined && context.store.traits.isShared ? context.markers : undefined),
 			isLogSlow: () => context.tails?.isSpilling() === true,
+			logPeriod: () => context.tails?.pacedPeriod() ?? 0,
 			touchTail: () => writes.tail.touch(true),
 			onPlanned: () => this.dispatch({ kind: "planned" }),
 		};
