@@ -257,10 +257,11 @@ export class Game {
 			isLarge(thing.id) ? (thing.value as defined) : undefined,
 		);
 		const bytes = isLarge(id) ? largeBytes([...others, value as defined]) : undefined;
-		this.make(id, seat, { ...this.termsOn(seat.server), bytes });
+		this.make(id, seat);
 		if (value === undefined) return;
 		seat.profile.Data.things.set(name, { id, value });
-		this.ledger.edits.made(seat.server, seat.key, `${id}:thing`, this.termsOn(seat.server));
+		const terms = { ...this.termsOn(seat.server), bytes, isLargeText: isLarge(id) && typeIs(value, "string") };
+		this.ledger.edits.made(seat.server, seat.key, `${id}:thing`, terms);
 	}
 
 	private activeSeat(key: string): Seat | undefined {
@@ -370,6 +371,7 @@ export class Game {
 		for (const { key, profile } of seats) {
 			ledger.edits.loaded({ server: host.server, key, ids: idsOf(profile.Data), since: world.now() });
 			for (const [, { id, value }] of profile.Data.things) {
+				if (value === undefined) continue;
 				ledger.things.set(id, isLarge(id) ? `${(value as Array<number>).size()} long` : canonical(value));
 			}
 		}

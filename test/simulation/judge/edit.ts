@@ -11,6 +11,8 @@ export interface Terms {
 	readonly isDropIn?: boolean;
 	/** For an edit that adds a large value: the size of the profile with it. */
 	readonly bytes?: number;
+	/** True if the edit only adds a large string, which a drop-in can leave out alone (rule S34). */
+	readonly isLargeText?: boolean;
 }
 
 /** A write that has stored an edit. */

@@ -47,7 +47,7 @@ export const EXEMPTIONS = {
 	tooLarge: {
 		name: "data over 4 MB",
 		cause: "A drop-in's `Data` grows beyond the size of a record.",
-		permits: "The session's unsaved edits are lost.",
+		permits: "Its unsaved large strings are lost. If a table has filled the record, so are its other unsaved edits.",
 	},
 	missing: {
 		name: "log unavailable",

@@ -13,11 +13,15 @@ export function hasLargeLog({ trail }: CheckerContext, { server, at: from }: Edi
 	);
 }
 
-/** Whether the edit's session outgrew a record before the edit was stored. */
-export function isTooLarge({ trail }: CheckerContext, { server, key, take, landed }: Edit): boolean {
-	const isOfSession = (other: Edit): boolean => other.server === server && other.take === take;
-	return (
-		landed === undefined &&
-		trail.editsOf(key).some((other) => isOfSession(other) && (other.terms.bytes ?? 0) > RECORD_BYTES)
-	);
+/**
+ * Whether the edit may be lost because its session outgrew a record before the edit was stored. If a string caused
+ * that, only large strings may be lost.
+ */
+export function isTooLarge({ trail }: CheckerContext, { server, key, take, landed, terms }: Edit): boolean {
+	const overflows = (other: Edit): boolean =>
+		other.server === server &&
+		other.take === take &&
+		(other.terms.bytes ?? 0) > RECORD_BYTES &&
+		(terms.isLargeText === true || other.terms.isLargeText !== true);
+	return landed === undefined && trail.editsOf(key).some(overflows);
 }

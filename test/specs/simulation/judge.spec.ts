@@ -237,6 +237,15 @@ export = () => {
 			});
 		}
 
+		it("a string over 4 MB permits no loss but its own", () => {
+			draws(false, true, "is not saved at shutdown", (editsAgain, stage) => {
+				stage.edit(A, { ...SESSION, bytes: 4_300_000, isLargeText: true });
+				if (editsAgain) stage.edit();
+				stage.reportLoss();
+				stage.holder.shutdown();
+			});
+		});
+
 		it("one warning of data over 4 MB covers the session's later edits", () => {
 			draws(true, false, "is lost without a warning", (warns, stage, world) => {
 				stage.edit(A, { ...SESSION, bytes: 4_300_000 });
