@@ -59,6 +59,7 @@ const MANUAL = [
 		text: "Operate",
 		items: [
 			{ text: "Outages", link: "/outages" },
+			{ text: "Exceptions", link: "/exceptions" },
 			{ text: "Monitoring", link: "/monitoring" },
 			{ text: "Support and GDPR", link: "/support" },
 			{ text: "Admin CLI", link: "/outside" },

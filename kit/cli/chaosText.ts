@@ -3,7 +3,7 @@ import { counted } from "./counted.js";
 import { linesOf } from "./locate.js";
 import type { ChaosFailure } from "./playedGame.js";
 
-const GUARANTEES = 'See "Outages" in its manual';
+const GUARANTEES = 'See "Exceptions" in its manual';
 
 /** Formats a minimized failure for the terminal. `command` replays the game. */
 export function storyText(failure: ChaosFailure, command: string): string {
