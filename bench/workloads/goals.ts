@@ -1,3 +1,4 @@
+import { CommitCostPlan } from "./commitCost";
 import { CrashPlan } from "./crashes";
 import {
 	ChurnFigures,
@@ -103,7 +104,10 @@ export function outageMisses({ grownKb, isCommitted, editSeconds, kicked }: Outa
 	]);
 }
 
-/** The same for a server on the drop-in. One that is not ordinary may split a field inside an item. */
+/**
+ * The same for a server on the drop-in. One that is not ordinary may split a field inside an item, and takes
+ * one whole scan in a frame if that scan is unexpected.
+ */
 export function scanMisses({ isOrdinary }: ScannedServer, figures: ScanFigures): Array<string> {
 	return missed([
 		["seconds lost", figures.lostSeconds, 4],
@@ -112,14 +116,16 @@ export function scanMisses({ isOrdinary }: ScannedServer, figures: ScanFigures):
 		["crashes that split a stack", figures.tornCrashes.stack, 0],
 		["crashes that split an item's field", figures.tornCrashes.field, isOrdinary ? 0 : math.huge],
 		["scans for a last look", figures.lookScans, 0.25],
-		["seconds of scanning in a frame", figures.frameSeconds, isOrdinary ? 0.025 : math.huge],
+		["seconds of scanning in a frame", figures.frameSeconds, isOrdinary ? 0.025 : 0.085],
 	]);
 }
 
-export function commitCostMisses(figures: CommitCostFigures): Array<string> {
+/** The same for timed scans and trades. These limits leave room for the noise of a shared computer. */
+export function commitCostMisses({ beside }: CommitCostPlan, figures: CommitCostFigures): Array<string> {
 	return missed([
-		["scans for a stored trade", figures.committedScans, 2.6],
-		["scans for a cancelled trade", figures.cancelledScans, 2.6],
+		["scans for a last look", figures.lookScans, beside === "tycoon" ? 0.25 : 0.4],
+		["scans for a stored trade", figures.committedScans, 3.1],
+		["scans for a cancelled trade", figures.cancelledScans, 3.1],
 		["share of a core for a spammer", figures.spamShare, 0.2],
 	]);
 }

@@ -68,7 +68,7 @@ export function playJob(text: string, boot: Boot, cpuClock: CpuClock): object {
 	}
 	if ("beside" in job) {
 		const figures = measureCommitCost(job, cpuClock);
-		return { ...job, ...figures, misses: commitCostMisses(figures) };
+		return { ...job, ...figures, misses: commitCostMisses(job, figures) };
 	}
 	if ("minutes" in job) {
 		const figures = measureOutage(job);
