@@ -2,8 +2,8 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World, WorldOptions } from "../../../kit/cloud/world";
 import { DATA_BYTES } from "../../../src/backend/limits";
 import { TAILS_NAME } from "../../../src/tails/generation";
-import { holds, must, same } from "../assertions";
-import { SETTLE_SECONDS, STORE } from "../game";
+import { failureOf, holds, must, same } from "../assertions";
+import { Game, playWith, SETTLE_SECONDS, STORE } from "../game";
 import { Api, APIS, Plaza, Seat, textOf } from "./plaza";
 
 const [ANN, BOB] = [1, 2];
@@ -148,6 +148,19 @@ export = () => {
 			});
 			world.wait(QUOTA_SECONDS);
 			expectKept(new Plaza(world, "driver", "eb18529c"), ann);
+		});
+	});
+
+	it("rule T5.15: a driver that the game closes before the shutdown writes a last log too [long]", () => {
+		playWith({ driver: { defaults: { sign: "" } } }, (host, world) => {
+			const { profile } = host.join();
+			world.wait(SETTLE_SECONDS);
+			host.fault({ effect: "throttle" });
+			host.run(() => profile.set("sign", textOf(600_000, 1)).unwrap());
+			failureOf(host.run(() => host.driver.close()));
+			host.server.shutdown();
+			const later = new Game(world, { driver: { defaults: { sign: "" } } }).attach();
+			same(later.join().profile.data.sign.size(), 600_000, "the size of the sign");
 		});
 	});
 
