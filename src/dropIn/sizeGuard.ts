@@ -13,7 +13,7 @@ const RESERVE_BYTES = 65_536;
 /** The most values that one scan reports. */
 const MAX_NAMED = 5;
 
-/** Returns `data` with each value replaced by its last one. It copies the tables on the way, and adds them to `copies`. */
+/** Returns `data` with each value replaced by its last one. Adds the tables that it had to copy to `copies`. */
 function reverted(data: object, values: ReadonlyArray<Grown>, copies: Map<object, object>): object {
 	const revert = (holder: Table, grown: Grown, depth: number): Table => {
 		const key = grown.path[depth];
@@ -48,7 +48,7 @@ export class SizeGuard {
 
 	/**
 	 * Returns storable `data` without as much of its growth since `last` as it takes to fit. The result is still too
-	 * large if something else has grown. It is not a modified `data`: `copies` gets each copied table and its original.
+	 * large if something else has grown. `data` is not modified: `copies` gets each copied table and its original.
 	 */
 	public fit(
 		data: object,
