@@ -281,7 +281,7 @@ const LOCKS = {
 	lock_taken: "info",
 	/**
 	 * A crashed server's write-ahead log is missing or unreadable, so its players may be back at [their last
-	 * saves](outages.md#exceptions).
+	 * saves](exceptions.md).
 	 * @fix Check whether those players lost anything.
 	 */
 	log_missing: "error",
@@ -322,8 +322,9 @@ const PROTECTION = {
 	changes_unprotected: "error",
 	/**
 	 * The unsaved changes of all players exceed 150 KB, so they are logged less often. The message names the profile
-	 * with the most.
-	 * @fix Store values that seldom change, such as when a timer ends instead of its remaining time.
+	 * with the most. Above 500 KB, a crash [can dupe items](exceptions.md#large-data).
+	 * @fix Store values that seldom change, such as when a timer ends instead of its remaining time. Limit text from
+	 * clients, and set [`maxBytes`](values.md#limit-the-size).
 	 */
 	log_too_large: "warning",
 	/**
