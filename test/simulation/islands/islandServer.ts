@@ -27,6 +27,7 @@ function userOf(key: string): number | undefined {
 export class IslandServer {
 	/** The number of transactions that are running, or that have ended undecided. */
 	public openCommits = 0;
+	private isShutDown = false;
 	private readonly guild: LocklessProfile<Data>;
 	private readonly islands: DataDriver<Data>;
 	private readonly players: DataDriver<Data>;
@@ -160,7 +161,9 @@ export class IslandServer {
 			shared.judge.toldLost(server, profile.key);
 		});
 		profile.onReleasing(() => {
-			if (!this.edit(GUILD)) shared.findings.broken(GUILD, `closed before the handler of ${profile.key} ran`);
+			// A stuck commit can delay the handler until after Baton's deadline, while the game's own callback still runs.
+			if (!this.edit(GUILD) && !this.isShutDown)
+				shared.findings.broken(GUILD, `closed before the handler of ${profile.key} ran`);
 		});
 	}
 
@@ -170,6 +173,7 @@ export class IslandServer {
 		platform.bindToClose(() => {
 			const since = world.now();
 			callback();
+			this.isShutDown = true;
 			const seconds = world.now() - since;
 			if (seconds > SHUTDOWN_SECONDS) this.shared.findings.broken(name, `Baton's shutdown took ${seconds} s`);
 		});
