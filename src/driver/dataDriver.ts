@@ -35,6 +35,7 @@ import { ErasureTemplate, eraseUser, templateOf } from "./erase";
 import { heedRestarts } from "./restartNotice";
 import { saveAll } from "./saveAll";
 import { ServerState, serverState } from "./serverState";
+import { withDataHint } from "./resultHint";
 import { StudioSlips } from "./studioSlips";
 import { checkMoment, peekAt, restoreAt } from "./versions";
 
@@ -184,7 +185,7 @@ export class DataDriver<T extends object> {
 			return this.parts.opener.open(request.value);
 		};
 		const loaded = runOutside(this.platform, "driver.load", open, "Load the profile before that call");
-		if (loaded.success) return ok(loaded.value.profile);
+		if (loaded.success) return withDataHint(ok(loaded.value.profile), "load", this.platform);
 		this.parts.context.gate.hints.loadFailed(request.success ? request.value.key : tostring(key), loaded.error);
 		return loaded;
 	}
@@ -295,13 +296,14 @@ export class DataDriver<T extends object> {
 	}
 
 	/**
-	 * Yields until the player's profile has loaded, and returns it. Throws if called before `attach`.
+	 * Yields until the player's profile has loaded, and returns it. A waiting call resumes before `onReady` fires and
+	 * before `observe` calls its handlers. Throws if called before `attach`.
 	 *
 	 * Errors: `player_left`, the errors of `load`, and `released` or `lock_lost` if the profile has already closed.
 	 */
 	public waitForProfile(player: Player): Result<Profile<T>> {
 		checkColon(this, DataDriver);
-		return this.attached("waitForProfile", player).waitFor(player);
+		return withDataHint(this.attached("waitForProfile", player).waitFor(player), "waitForProfile", this.platform);
 	}
 
 	/**

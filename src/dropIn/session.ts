@@ -37,8 +37,8 @@ import { Watch } from "./watches";
 const ON_SAVE_WARNING =
 	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash " +
 	"loses its progress since the last save. If the listener may run every 3 s, call " +
-	'ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1). Do not set it if OnAfterSave undoes ' +
-	"the listener's change, since that fires only after real saves";
+	'ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1). Do not set it if the listener changes Data ' +
+	"and OnAfterSave changes it back, since that fires only after real saves. Other pairs of listeners are safe";
 
 const ESCROW_WARNING =
 	"Baton: an escrow changes a profile that has an OnSave listener. If that listener " +

@@ -1,8 +1,10 @@
 import { Platform } from "../platform/platform";
 import { checkColon, checkDot } from "../util/callStyle";
+import { isA, optionProblems, Rules } from "../util/options";
 import { perPlatform } from "../util/perPlatform";
 import { JobPriority, SchedulerLike } from "../util/scheduler";
 import { HEARTBEAT } from "../util/timing";
+import { logWarning } from "../util/warnings";
 import {
 	ReleasedLifeWatch,
 	ReleasedPeers,
@@ -14,6 +16,13 @@ import {
 import { HandoffDriver } from "./drivers";
 import { PresenceReading } from "./presence";
 import { HandoffOptions, ServerParts } from "./serverParts";
+
+const RULES: Rules<HandoffOptions> = {
+	jobId: isA("string"),
+	messages: isA("table"),
+	presence: isA("table"),
+	tails: isA("table"),
+};
 
 const sharedHandoffs = perPlatform(() => new Map<string, Handoff>());
 
@@ -61,6 +70,9 @@ export class Handoff {
 
 	public constructor(platform: Platform, options: HandoffOptions) {
 		checkDot(platform, "Handoff.new", 3);
+		// Only warn, since released programs may pass options that were silently ignored.
+		for (const problem of optionProblems("Handoff.new", options, RULES))
+			logWarning(platform, "unknown_option", problem);
 		const parts = new ServerParts(platform, options);
 		this.parts = parts;
 		this.jobId = options.jobId;

@@ -3,6 +3,12 @@ import { gameLine } from "../util/gameLine";
 import { warnOnce } from "../util/warnings";
 import { ProfileName } from "./profileErrors";
 
+/** What to write instead of the members of ProfileStore's profiles. */
+const CURES = new Map<unknown, string>([
+	["Data", "Read profile.data, and write with profile:edit(function(data) data.coins += 1 end)"],
+	["Save", "Call profile:save(), which yields until the data is saved"],
+]);
+
 /** The table in which Baton stores the value of `profile.data`. */
 export interface DataField<D> {
 	data: D;
@@ -10,22 +16,22 @@ export interface DataField<D> {
 
 /**
  * Adds the field `data` to a new profile, and returns the table that holds it. That is the profile's `__index` table,
- * so that assigning `profile.data` fires `__newindex`, which warns. The first read of `profile.Data`, ProfileStore's
- * spelling, also warns. It returns nil, since code for both libraries uses `profile.Data or profile.data`.
+ * so that assigning `profile.data` fires `__newindex`, which warns. The first read of `profile.Data` or `profile.Save`,
+ * ProfileStore's spellings, also warns. It returns nil, since code for both libraries uses `profile.Data or profile.data`.
  */
 export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, platform: Platform): DataField<D> {
 	const ownClass = getmetatable(profile) as Record<string, unknown>;
 	const behind = table.clone(ownClass) as Record<string, unknown> & DataField<D>;
 	behind.data = data;
 	const missing = (_: object, name: unknown): undefined => {
-		if (name !== "Data") return;
+		const cure = CURES.get(name);
+		if (cure === undefined) return;
 		warnOnce(
 			platform,
 			"data_misspelled",
-			`Baton: profile.Data of "${subject.key}" is nil. Read profile.data, and write with ` +
-				`profile:edit(function(data) data.coins += 1 end)\n${debug.traceback(undefined, 2)}`,
+			`Baton: profile.${name} of "${subject.key}" is nil. ${cure}\n${debug.traceback(undefined, 2)}`,
 			subject,
-			"profile.Data",
+			`profile.${name}`,
 		);
 	};
 	const assign = (_: object, name: defined, value: unknown): void => {

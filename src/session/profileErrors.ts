@@ -74,7 +74,8 @@ export function releasedProfile(name: ProfileName): BatonError {
 	return new BatonError(
 		"released",
 		`Baton: ${named(name)} was released, so this server can no longer ` +
-			"change or save it. Check profile.active first",
+			"change or save it. Check profile.active first. Make a leaving player's last changes in " +
+			"profile.onReleasing, or in PlayerRemoving before any yield",
 		name,
 	);
 }

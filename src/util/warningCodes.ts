@@ -147,12 +147,13 @@ const GAME_CODE = {
 	 */
 	data_assigned: "warning",
 	/**
-	 * Code read `profile.Data`, which is ProfileStore's name, from a `DataDriver`'s profile.
-	 * @fix Use `profile.data` at the line in the traceback.
+	 * Code read ProfileStore's `Data` or `Save` from a `DataDriver`'s profile, or `data` from the result of a load.
+	 * @fix Use `profile.data`, `profile.save` or `result.value.data` at the line in the traceback.
 	 */
 	data_misspelled: "warning",
 	/**
-	 * A leaderboard, `fromProfileStore`, `fromLapis` or `fromDataStore2` ignores an option that is unknown or invalid.
+	 * A leaderboard, `Handoff`, `fromProfileStore`, `fromLapis` or `fromDataStore2` ignores an option that is unknown or
+	 * invalid.
 	 * @fix Correct the option. Do so before players join, because an import cannot be repeated.
 	 */
 	unknown_option: "warning",

@@ -353,6 +353,7 @@ local function run()
 	case("ok", function()
 		expect(Baton.ok(5):unwrap(), 5, "the value of a result")
 	end)
+	expect((Baton :: any).new, nil, "Baton.new")
 	for name in Baton :: any do
 		expect(used[name], true, `whether "{name}" was used`)
 	end

@@ -1,8 +1,8 @@
-import { transaction } from "../../../src";
+import { Handoff, transaction } from "../../../src";
 import { DriverOptions } from "../../../src/driver/options";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { failureOf, holds, must, same, thrownBy } from "../assertions";
+import { expectText, failureOf, holds, must, same, thrownBy } from "../assertions";
 import { Coins, Game, USER } from "../game";
 
 const warnings = ({ server }: Game, code: string) => server.warnings.filter((text) => holds(text, `[${code}]`));
@@ -14,6 +14,40 @@ function open(world: World, isStudio: boolean, driver?: Partial<DriverOptions<Co
 }
 
 export = () => {
+	it("data of a load's result and profile.Save read as nil, and warn once with the right spelling", () => {
+		simulate({}, (world) => {
+			const lobby = new Game(world).attach();
+			const { player, profile } = lobby.join();
+			const results = [lobby.wait(player), lobby.wait(player), lobby.tryLoad("Island")];
+			for (const result of results) same((result as { data?: object }).data, undefined, "the result's data");
+			same((profile as { Save?: Callback }).Save, undefined, "profile.Save");
+			const texts = warnings(lobby, "data_misspelled");
+			same(texts.size(), 3, "the warnings");
+			expectText(texts[0], "waitForProfile", "result.value.data", "mixUps.spec");
+			expectText(texts[1], "load returns");
+			expectText(texts[2], "profile:save()");
+		});
+	});
+
+	it("an edit after a yield in PlayerRemoving names onReleasing", () => {
+		simulate({}, (world) => {
+			const lobby = new Game(world).attach();
+			const { player, profile } = lobby.join();
+			lobby.server.leave(player);
+			world.wait(5);
+			expectText(failureOf(lobby.earn(profile, 1)).message, "onReleasing");
+		});
+	});
+
+	it("Handoff.new warns of the specification's spelling of an option", () => {
+		simulate({}, (world) => {
+			const lobby = new Game(world);
+			const options = { jobId: "one", Presence: {} };
+			lobby.run(() => new Handoff(lobby.server.platform, options));
+			expectText(warnings(lobby, "unknown_option")[0], '"Presence"', "presence");
+		});
+	});
+
 	it("a message to a user id in a string warns once, and names the user's key", () => {
 		for (const isInTransaction of [false, true]) {
 			simulate({}, (world) => {

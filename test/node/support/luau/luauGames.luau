@@ -28,6 +28,7 @@ api:run(function()
 	server:join(50, "Cid")
 	api:wait(60)
 	expectPrinted("api: the whole API works in Luau")
+	assert(string.find(table.concat(server.warnings), "Baton.new is nil", 1, true), "no warning names DataDriver.new")
 	server:shutdown()
 end)
 
