@@ -117,7 +117,8 @@ class Trade implements TableChange {
 		// record.
 		if (this.losses() > losses) return this.stop("unstorable");
 		const refused = extras.collect();
-		if (refused !== undefined) return this.stop(problems.get(refused)!);
+		// The only other error is that of a driver's profile that has outgrown `maxBytes`.
+		if (refused !== undefined) return this.stop(problems.get(refused) ?? "too_large");
 		if (extras.join() !== undefined) return this.stop("busy");
 		if (after.every((data, index) => data === before[index]) && mail.isEmpty() && extras.guests.isEmpty())
 			for (const { session } of hosts) session!.expectNoChange(author);

@@ -4,7 +4,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, ok, Result } from "../result";
 import { deepClone } from "../util/deepClone";
-import { mayReject } from "../util/functionRun";
+import { abortCommit, mayReject } from "../util/functionRun";
 import { noteCallSite } from "../util/gameLine";
 import { noYield } from "../util/noYield";
 import { sameData } from "../util/sameData";
@@ -194,7 +194,7 @@ export class DataGate<T extends object> {
 	/**
 	 * Returns an error if the validated `payload` has grown from `before` to more than the option `maxBytes`. Changes
 	 * inside a purchase, message, `give`, `refund` or lockless rerun always pass, since they are paid for or promised.
-	 * Errors: `invalid_data`. Does not yield.
+	 * Inside a trade or transaction, the error also aborts that. Errors: `invalid_data`. Does not yield.
 	 */
 	public growthError(key: string, payload: object, before: object): Err | undefined {
 		const { maxBytes } = this.options;
@@ -205,7 +205,10 @@ export class DataGate<T extends object> {
 		const bytes = this.validator.bytesOf(data, maxBytes);
 		if (bytes <= maxBytes || bytes <= this.validator.bytesOf(was, 0)) return undefined;
 		const text = `data would grow beyond ${maxBytes} bytes of JSON, the option maxBytes; store less, or raise it`;
-		return this.refusal(key, { text, path: "data" });
+		const refusal = this.refusal(key, { text, path: "data" });
+		// A helper may ignore the error, and the rest of its commit would then be half of a transfer.
+		abortCommit(refusal.error);
+		return refusal;
 	}
 
 	/**

@@ -184,9 +184,10 @@ export class Extras {
 
 	/**
 	 * Adds the drop-in profiles that the last function changed to the commit, by running the `onCollect` steps. Returns
-	 * an error if those changes cannot be stored.
+	 * an error if those changes cannot be stored, or if one of its edits has exceeded `maxBytes`.
 	 */
 	public collect(): BatonError | undefined {
+		if (this.run.abortedBy !== undefined) return this.run.abortedBy;
 		for (const step of this.steps) {
 			const problem = step();
 			if (problem !== undefined) return problem;

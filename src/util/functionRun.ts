@@ -1,3 +1,4 @@
+import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
 import { gameLine } from "./gameLine";
@@ -45,6 +46,8 @@ export interface FunctionRun {
 	joined?: Closable;
 	/** Set if the function has failed. After `undone`, the sends and commits that it has spawned throw. */
 	failure?: "undone" | "kept";
+	/** Set by {@link abortCommit}. */
+	abortedBy?: BatonError;
 }
 
 /** The innermost run. It is `false` instead of undefined, which would be slow to read. */
@@ -213,6 +216,12 @@ export function isUndone(from: FunctionRun | false): boolean {
 /** Returns false inside a purchase or a lenient run, where rejecting a valid change would withhold goods. */
 export function mayReject(): boolean {
 	return findRun(running.run, ({ role }) => role === "product" || role === "lenient") === undefined;
+}
+
+/** If the function of a trade or transaction is running, makes that commit abort with `cause` once it has returned. */
+export function abortCommit(cause: BatonError): void {
+	const commit = findRun(running.run, ({ role }) => role === "commit");
+	if (commit !== undefined) commit.abortedBy ??= cause;
 }
 
 /** Returns true if mistakes in `run` throw: its driver or its commit is strict, and it is inside no lenient run. */

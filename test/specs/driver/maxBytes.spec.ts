@@ -1,5 +1,6 @@
 import { editing, escrow, Profile, receipts, trade, transaction } from "../../../src";
 import { DriverOptions } from "../../../src/driver/options";
+import { create } from "../../../src/dropIn/profileStore";
 import { Result } from "../../../src/result";
 import { World } from "../../../kit/cloud/world";
 import { expectText, failureOf, holds, must, same, thrownBy } from "../assertions";
@@ -122,6 +123,31 @@ export = () => {
 				}).unwrap();
 				same(bob.data.items.join(), item.upper(), "Bob's items");
 			});
+		});
+	});
+
+	it("aborts a commit whose helper ignores the rejected edit of an unlisted profile", () => {
+		limited((host) => {
+			const [ann, bob, cid] = [1, 2, 3].map((user) => host.join(user).profile);
+			host.run(() => {
+				const guild = host.driver.lockless("Guild").unwrap();
+				guild.fetch().unwrap();
+				for (const grow of [() => cid.set("sign", LONG), () => guild.set("sign", LONG)]) {
+					const pay = (): void => {
+						ann.increment("coins", -1);
+						grow();
+					};
+					expectRejected(trade(ann, bob, editing(pay)));
+					expectRejected(transaction([ann], (ctx) => ctx.edit(ann, pay)));
+				}
+				const store = create(host.server.platform).New("Others", { coins: 0 });
+				const [, problem] = store.TradeAsync([store.StartSessionAsync("a")], () => {
+					cid.set("sign", LONG);
+					return true;
+				});
+				same(problem, "too_large", "the problem of TradeAsync");
+			});
+			same(ann.data.coins, DEFAULTS.coins, "Ann's coins");
 		});
 	});
 
