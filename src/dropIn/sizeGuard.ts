@@ -65,9 +65,11 @@ export class SizeGuard {
 		});
 		const withheld = new Array<Grown>();
 		let excess = grown.isEmpty() ? 0 : sizes.of(data) - this.room();
-		if (excess > 0) excess += RESERVE_BYTES;
+		let leastGain = math.huge;
 		for (const each of grown) {
-			if (excess <= 0) break;
+			// Once the data fits, only similar gains make way for the reserve. Smaller ones are probably ordinary play.
+			if (excess > 0) leastGain = each.gain / 2;
+			else if (excess + RESERVE_BYTES <= 0 || each.gain < leastGain) break;
 			withheld.push(each);
 			excess -= each.gain;
 		}

@@ -80,6 +80,15 @@ function noise(bytes: number): buffer {
 }
 
 export = () => {
+	it("rule S34: a small gain that fits is saved, however little room is left", () => {
+		const sign = "s".rep(ROOM - 5000);
+		play({ sign, plot: PLOT_A }, ({ data, expectStored }) => {
+			data.sign = HUGE;
+			data.plot = `${PLOT_A}FREE100`;
+			expectStored({ sign, plot: `${PLOT_A}FREE100` });
+		});
+	});
+
 	describe("rule S34: oversized data", () => {
 		it("keeps the last good value of the string that has grown, names it, and saves it once it fits", () =>
 			play({ coins: 0, sign: "hello" }, ({ data, expectStored, reports }) => {
