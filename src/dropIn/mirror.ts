@@ -63,7 +63,7 @@ export class Mirror {
 		this.isStale = true;
 		this.losses = 0;
 		if (typeOf(live) !== "table") {
-			this.report("Data", "is not a table", "skipped");
+			this.report("Data", "is not a table", "unsaved");
 			return this.snapshot;
 		}
 		const data = live as object;
@@ -73,7 +73,7 @@ export class Mirror {
 		}
 		const draft = this.normalized(data, undefined);
 		if (mayFit && this.take(draft, look)) return this.snapshot;
-		if (!this.takeFitted(draft)) this.report("Data", TOO_LARGE, "skipped");
+		if (!this.takeFitted(draft)) this.report("Data", TOO_LARGE, "unsaved");
 		return this.snapshot;
 	}
 

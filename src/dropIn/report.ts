@@ -1,6 +1,7 @@
 /** The last sentence of the warning about a value that Roblox would reject. It says what Baton does instead. */
 export const EFFECTS = {
 	skipped: "Saves continue without this change",
+	unsaved: "Until that is fixed, none of its changes are saved, so items that it gives away are duplicated",
 	repaired: "It is stored with U+FFFD in place of the broken bytes; cut text with utf8.offset, not with string.sub",
 } as const;
 

@@ -140,7 +140,7 @@ export class Snapshots {
 			this.knownRoom = undefined;
 		}
 		this.isTooLarge = !this.core.stage(data, { CKCarried: this.carried, CKEscrow: this.pending });
-		if (this.isTooLarge) this.report("Data", TOO_LARGE, "skipped");
+		if (this.isTooLarge) this.report("Data", TOO_LARGE, "unsaved");
 	}
 
 	/**

@@ -35,7 +35,7 @@ const WARNINGS = {
 	size: [
 		"log_too_large",
 		"the unsaved changes are too large to write to the write-ahead log every 3 s, " +
-			"so a crash may lose more progress. Change less data at a time",
+			"so a crash may lose more progress, and above 500 KB can dupe items. Change less data at a time",
 	],
 	trade: [
 		"commit_slow",

@@ -60,8 +60,8 @@ const GAME_CODE = {
 	 */
 	slow_edit: "warning",
 	/**
-	 * An edit produced data that cannot be stored or that `check` rejects, or it came after the session ended. The
-	 * change was discarded. The warning names the line of the edit, if Baton can find it.
+	 * An edit produced data that cannot be stored, exceeds `maxBytes` or fails `check`, or it came after the session
+	 * ended. The change was discarded. The warning names the line of the edit, if Baton can find it.
 	 * @fix Fix the value that the message names. For `released`, check `profile.active` first.
 	 */
 	edit_rejected: "warning",
@@ -241,7 +241,8 @@ const SESSIONS = {
 	reacquire_failed: "warning",
 	/**
 	 * DataStores were failing or slow at shutdown. The next load recovers what reached MemoryStore, about 1 KB of
-	 * changes per player. Later changes are lost.
+	 * changes per player. Later changes are lost. This also appears if a large profile has used up its key's write
+	 * quota, and the log then [usually has its changes](exceptions.md#large-data).
 	 * @fix Do not restart servers during a DataStore outage. A running server keeps the changes, and saves them
 	 * afterwards.
 	 */

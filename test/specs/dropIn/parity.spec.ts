@@ -367,6 +367,7 @@ export = () => {
 				// Short strings are never withheld, so nothing of this can be saved.
 				profile.Data.odd = table.create(12_000, "\x01".rep(60));
 				world.wait(15);
+				expectText(lobby.errors[0], "none of its changes are saved");
 				lobby.errors.clear();
 				profile.Data.coins = 5;
 				lobby.server.run(() => profile.Save());
