@@ -47,7 +47,8 @@ export const EXEMPTIONS = {
 	tooLarge: {
 		name: "data over 4 MB",
 		cause: "A drop-in's `Data` grows beyond the size of a record.",
-		permits: "Its unsaved large strings are lost. If a table has filled the record, so are its other unsaved edits.",
+		permits:
+			"Its unsaved large strings are lost. If a table has filled the record, so are its other unsaved edits.",
 	},
 	missing: {
 		name: "log unavailable",
