@@ -136,6 +136,7 @@ export const tails: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a save waits for MemoryStore for as long as that fails",
 		rules: ["T3.3"],
+		scriptedOnly: "it only delays saves while the log fails, and the search sets no deadlines then",
 		breaks: (load) => {
 			replace(tailsIn(load), "writeAhead", (writeAhead) => (owner, needsNew, saver) => {
 				const { platform } = owner as unknown as { readonly platform: Platform };
