@@ -7,13 +7,13 @@ import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Injections } from "../../../kit/chaos/injections";
 import { TAILS } from "./tailLog";
 
-/** How the keys of journals begin. */
+/** The prefix of journal keys. */
 export const JOURNALS = "CKTxn_";
 
-/** How much goes wrong: nothing at all, single calls, or anything for a while. */
+/** How many faults a game gets: none, single failing calls, or outages. */
 export type Mood = "calm" | "windy" | "stormy";
 
-/** What may happen to the calls of a simulated world. */
+/** The faults that a game may inject. */
 export interface FaultPlan {
 	readonly mood: Mood;
 	readonly faults: ReadonlyArray<{ readonly name: string; readonly handle: FaultHandle }>;
@@ -24,7 +24,7 @@ const seconds = (random: SeededRandom, max: number): number => {
 	return 0.05 + max * roll * roll * roll;
 };
 
-/** The faults that can be drawn, each made anew with its own strength. */
+/** The faults that can be drawn. Each gets a random strength. */
 const kinds: ReadonlyArray<(random: SeededRandom) => Fault> = [
 	() => ({ service: "DataStore", op: "UpdateAsync", effect: "failBefore" }),
 	() => ({ service: "DataStore", op: "UpdateAsync", effect: "loseAnswer" }),
@@ -114,7 +114,7 @@ const kinds: ReadonlyArray<(random: SeededRandom) => Fault> = [
 	() => ({ service: "MemoryStore", effect: "throttle" }),
 ];
 
-/** What may go wrong with a share of all calls in a rich game: each game draws every share, a third of them none. */
+/** Faults that hit a random share of all calls in a rich game. Each share is 0 in a third of the games. */
 const shares: ReadonlyArray<readonly [max: number, fault: (random: SeededRandom) => Fault]> = [
 	[0.3, () => ({ service: "Messaging", op: "Deliver", effect: "drop" })],
 	[0.5, (random) => ({ service: "Messaging", op: "Deliver", effect: "duplicate", seconds: random.between(0, 600) })],
@@ -123,7 +123,7 @@ const shares: ReadonlyArray<readonly [max: number, fault: (random: SeededRandom)
 	[0.3, () => ({ service: "DataStore", op: "UpdateAsync", effect: "loseAnswer" })],
 ];
 
-/** What may go wrong with the spill, the primary log and the sweep alone, while records and heartbeats work. */
+/** Faults that hit only the spill, the primary log or the sweep, while records and heartbeats work. */
 function tailFault(random: SeededRandom, duration: number): Fault {
 	const effects = [
 		"failBefore",
@@ -150,7 +150,7 @@ function tailFault(random: SeededRandom, duration: number): Fault {
 	};
 }
 
-/** Puts the faults of a seed in force, over a run of so many seconds. */
+/** Injects a seed's faults, spread over a game of the given length. */
 export function makeFaultPlan(
 	world: World,
 	random: SeededRandom,
@@ -194,9 +194,9 @@ export function makeFaultPlan(
 	return { mood, faults };
 }
 
-/** How the platform of a seed behaves where Roblox does not say. */
+/** Draws the emulator's behaviour where Roblox does not document it. */
 export function drawSwitches(random: SeededRandom): Partial<Switches> {
-	// Budgets that run dry sooner than those measured.
+	// Request budgets that run out sooner than the measured ones.
 	const isDry = random.chance(0.3);
 	return {
 		memorySetTellsCreation: !random.chance(0.2),

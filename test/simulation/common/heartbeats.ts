@@ -3,7 +3,7 @@ import { TraceCall } from "../../../kit/cloud/trace";
 import { World } from "../../../kit/cloud/world";
 import { StoredTails, TAILS } from "./tailLog";
 
-/** When beats of a server reached the presence map, in virtual seconds, oldest first. */
+/** Returns when a server's heartbeats reached MemoryStore, in virtual seconds, oldest first. */
 export function beatsBetween(world: World, jobId: string, from: number, to: number): Array<number> {
 	const beats = new Array<number>();
 	for (const call of world.trace.calls) {
@@ -15,12 +15,12 @@ export function beatsBetween(world: World, jobId: string, from: number, to: numb
 	return beats;
 }
 
-/** How long a server may wait for the answer of a read of presence before it goes on without. */
+/** How long a server waits for the read of a heartbeat before it continues without it. */
 const PATIENCE_SECONDS = 1.2;
-/** How long before it takes a lock a server has asked for its holder's presence. */
+/** How long before taking a lock a server reads its holder's heartbeat. */
 const ASKED_SECONDS = 45;
 
-/** Whether a server has lately asked in vain whether another one beats. */
+/** Returns true if a server has recently failed to read another one's heartbeat. */
 export function cannotTell(world: World, asker: string | undefined, jobId: string): boolean {
 	const now = world.now();
 	return world.trace.calls.some(({ service, op, key, server, at, answeredAt, outcome }) => {
@@ -30,7 +30,7 @@ export function cannotTell(world: World, asker: string | undefined, jobId: strin
 	});
 }
 
-/** The locks that servers have given up in their tails. Nobody has one of them any more, whatever is written later. */
+/** Tracks logged releases. A lock with one counts as free, whatever is written later. */
 export class GivenUp {
 	/** When the release of each lock was first logged. */
 	private readonly locks = new Map<string, number>();
@@ -52,12 +52,12 @@ export class GivenUp {
 		return releaseLoggedAt <= sentAt && this.world.services.memory.memory.read(TAILS, JobId) !== undefined;
 	}
 
-	/** Whether any lock of a key was given up so. */
+	/** Returns true if any lock of a key has a logged release. */
 	public hasAny(key: string): boolean {
 		return this.keys.has(key);
 	}
 
-	/** A primary log is being stored. */
+	/** Call this when a primary log is stored. */
 	public note(jobId: string, { T }: StoredTails): void {
 		for (const [, tails] of pairs(T)) {
 			for (const [key, { L, R }] of pairs(tails)) {
@@ -72,7 +72,7 @@ export class GivenUp {
 	}
 }
 
-/** The write of a server that is being applied to this key. */
+/** Returns the server's write that is being applied to this key. */
 export function landingNow(world: World, key: string, writer: string | undefined): TraceCall | undefined {
 	const now = world.now();
 	const { calls } = world.trace;

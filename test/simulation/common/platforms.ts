@@ -3,7 +3,7 @@ import { SeededRandom } from "../../../kit/cloud/random";
 import { Switches } from "../../../kit/cloud/switches";
 import { World, WorldOptions } from "../../../kit/cloud/world";
 
-/** The positions that every game draws for what safety depends on, and nobody has measured or is promised. */
+/** The emulator's switches that affect safety, and that are neither measured nor documented. Every game draws them. */
 export const DOUBTS: { readonly [K in keyof Switches]?: ReadonlyArray<Switches[K]> } = {
 	updateCache: ["off", "inOrder", "lateReplaces"],
 	updateBase: ["newest", "newest", "newest", "newest", "newest", "newest", "newest", "older"],
@@ -34,12 +34,12 @@ type GameOptions = WorldOptions & { readonly seed: number; readonly profile: Lat
 
 const NAMES = [...(DOUBTS as unknown as Map<keyof Switches, unknown>)].map(([name]) => name).sort();
 
-/** The Roblox of a seed's game, drawn from {@link DOUBTS}. The game's own `switches` go first. */
+/** Returns the emulator's settings for a seed, drawn from {@link DOUBTS}. The game's own `switches` override them. */
 export function drawRoblox(options: GameOptions): WorldOptions {
 	const random = new SeededRandom(options.seed).fork("platform");
 	const drawn = new Map(NAMES.map((name) => [name, DOUBTS[name]![random.integer(0, DOUBTS[name]!.size() - 1)]]));
 	const switches = { ...(drawn as Partial<Switches>), ...options.switches };
-	// With `older` each write takes up to three calls, and only quick ones keep the times that the judges ask for.
+	// With `older`, a write takes up to three calls, so only low latencies meet the judge's deadlines.
 	return {
 		...options,
 		switches,
@@ -47,10 +47,10 @@ export function drawRoblox(options: GameOptions): WorldOptions {
 	};
 }
 
-/** What the original libraries need: they never get past a version that is older than their own write. */
+/** The original libraries need this, since they cannot handle a version that is older than their own write. */
 export const FOR_ORIGINALS: Partial<Switches> = { updateBase: "newest", ownWritesUpdateCache: true };
 
-/** A world whose trace says first which Roblox it is. */
+/** Creates a world whose trace begins with its settings. */
 export function newWorld(options: WorldOptions): World {
 	const world = new World(options);
 	const positions = NAMES.map((name) => `${name} ${world.switches[name]}`);
@@ -58,7 +58,7 @@ export function newWorld(options: WorldOptions): World {
 	return world;
 }
 
-/** Both in one. */
+/** Draws the settings, and creates a world with them. */
 export function drawWorld(options: GameOptions): World {
 	return newWorld(drawRoblox(options));
 }

@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 
-/** Runs `body` in a thread of the calling server. Returns false if it has yielded; it goes on all the same. */
+/** Runs `body` in a thread of the calling server. Returns false if it has yielded, in which case it continues. */
 export function runsAtOnce(server: Server, body: () => void): boolean {
 	let isOver = false;
 	server.task.spawn(() => {

@@ -1,7 +1,7 @@
 import { World } from "../../../kit/cloud/world";
 import { Verdicts } from "../judge/judge";
 
-/** What a small game came to that a seed plays beside its main one, in a world of its own. */
+/** The result of a small game that a seed plays beside its main one, in a separate world. */
 export interface SideReport {
 	/** The rules that were broken; undefined if all were kept. */
 	readonly failure?: string;
@@ -25,7 +25,7 @@ export class Findings implements Verdicts {
 		this.counts.set(what, (this.counts.get(what) ?? 0) + times);
 	}
 
-	/** Runs the game in its world. What it throws is a broken rule too. */
+	/** Runs the game in its world. An error counts as a broken rule. */
 	public play(title: string, body: () => void): SideReport {
 		const { world, problems, counts } = this;
 		const [isOk, cause] = pcall(() => world.run(body));

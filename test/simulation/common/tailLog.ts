@@ -1,6 +1,6 @@
 import { StoredTail } from "../../../src/record/tail";
 
-/** The MemoryStore map of primary logs, and the data store of spills. */
+/** The name of the MemoryStore map of primary logs, and of the DataStore of spills. */
 export const TAILS = "CKTails";
 
 export type Place = "primary" | "spill";
@@ -13,7 +13,7 @@ export interface StoredTails {
 	readonly T: ReadonlyMap<string, ReadonlyMap<string, StoredTail>>;
 }
 
-/** A primary log without its tails, from its text: decoding every primary log would slow the search down. */
+/** Parses a primary log without its tails, since decoding every one in full would slow the search down. */
 export function headOf(text: string): Omit<StoredTails, "T"> {
 	const field = (name: string) => text.match(`"${name}":([^,}]+)`)[0] as string | undefined;
 	return { G: tonumber(field("G"))!, A: tonumber(field("A")), X: field("X") };
@@ -25,7 +25,7 @@ export class TailLog {
 
 	public constructor(private readonly count: (what: string) => void) {}
 
-	/** A value is being stored in one of a server's places. */
+	/** Call this when a server's primary log or spill is stored. */
 	public push(jobId: string, place: Place, { G, A, X }: Omit<StoredTails, "T">): void {
 		const last = this.newest.get(jobId);
 		if (A !== undefined || X !== undefined || G <= (last?.G ?? 0)) return;

@@ -13,7 +13,7 @@ const HELD_SECONDS = 5;
 /** Baton reports a failing log from its second failure on, which takes up to this long. */
 const NOTICE_SECONDS = 10;
 
-/** How an edit has landed. A logged release stands in for a save. */
+/** Returns the kind of write that first stored an edit. A logged release counts as a save. */
 function wayOf({ terms, landed }: Edit): string {
 	if (terms.kind === "message") return "message";
 	return landed!.place === "record" || landed!.place === "logged release" ? "save" : "generation";
@@ -23,7 +23,7 @@ function wayOf({ terms, landed }: Edit): string {
 function isAllowed(checker: CheckerContext, edit: Edit, later: Edit): boolean {
 	const { server, key, at, lapse: take = edit.take } = edit;
 	const { at: storedAt } = later.landed!;
-	// Those losses are judged by themselves.
+	// `checkProgress` checks these losses.
 	if ((take !== undefined && take.at <= storedAt) || isTooLarge(checker, edit)) return true;
 	if (math.min(droppedAt(checker, edit) ?? math.huge, edit.overwrittenAt ?? math.huge) <= storedAt) return true;
 	// Its server has logged a redo record, and cannot know that one of its locks is gone.
@@ -53,7 +53,7 @@ function isAllowed(checker: CheckerContext, edit: Edit, later: Edit): boolean {
 	return true;
 }
 
-/** Edits with one id that a game has made without a yield are the halves of a gift, and neither may be stored alone. */
+/** Returns the other half of a transfer: an earlier edit with the same id and time. Neither may be stored alone. */
 function firstHalf(edits: ReadonlyArray<Edit>, index: number): Edit | undefined {
 	const { id, at } = edits[index];
 	for (let before = index - 1; before >= 0 && edits[before].at === at; before--)
@@ -66,7 +66,9 @@ function firstHalf(edits: ReadonlyArray<Edit>, index: number): Edit | undefined 
  * `edits` are those of one server.
  */
 export function judgeAhead(checker: CheckerContext, edits: ReadonlyArray<Edit>): void {
-	/** For each way to land, the later edit that came first. An exemption for one way must not hide another. */
+	/**
+	 * For each kind of write, the later edit that was stored first. An exemption for one kind must not hide another.
+	 */
 	const first = new Map<string, Edit>();
 	const note = (edit: Edit | undefined): void => {
 		if (edit?.landed === undefined || !edit.terms.hasTails) return;

@@ -5,11 +5,11 @@ import { Exemption } from "./exemptions";
 import { Incidents } from "./incidents";
 import { Trail } from "./trail";
 
-/** What each rule goes by, and where its verdicts go. */
+/** The facts that every check reads, and the functions through which it reports. */
 export interface CheckerContext {
 	readonly trail: Trail;
 	readonly commits: CommitSpans;
-	/** The servers that take locks without a look at tails: Studio, the originals, and drivers without handoff. */
+	/** The servers that take locks without reading the log: Studio, the originals, and drivers without handoff. */
 	readonly blind: ReadonlySet<Server>;
 	incidentsOf(server: Server): Incidents;
 	reach(state: string): void;

@@ -2,10 +2,10 @@ import { Server } from "../../../kit/cloud/server";
 import { Result } from "../../../src/result";
 import { Edit } from "./edit";
 
-/** What a commit's call has returned. A receipt tells only whether it is put off. */
+/** The result of a commit's call. For a purchase, it says only whether the receipt was deferred. */
 export type Answer = Result<unknown> | "put off" | undefined;
 
-/** The time in which the outcome of a trade, transaction or purchase is shown, and not known to be durable. */
+/** The interval in which the game sees the outcome of a commit that is not known to be stored. */
 export interface CommitSpan {
 	readonly server: Server;
 	readonly keys: ReadonlyArray<string>;
@@ -19,12 +19,12 @@ export interface CommitSpan {
 	cause?: string;
 }
 
-/** When each server had commits under way, as its game has seen them: only then may it hold edits back. */
+/** Tracks each server's running commits, as its game sees them. Only those may delay edits. */
 export class CommitSpans {
 	private readonly all = new Array<CommitSpan>();
 	private readonly undecided = new Set<CommitSpan>();
 
-	/** A commit's function has returned an outcome. */
+	/** Call this when a commit's function has returned an outcome. */
 	public begin(server: Server, keys: ReadonlyArray<string>, sends = false): CommitSpan {
 		const reachesOut = sends || keys.some((key) => key.sub(1, 5) === "Guild");
 		const span = { server, keys, reachesOut, from: server.world.now(), to: math.huge };
@@ -32,7 +32,7 @@ export class CommitSpans {
 		return span;
 	}
 
-	/** Its call has answered. */
+	/** Call this when the commit's call has returned. */
 	public answered(span: CommitSpan | undefined, answer: Answer): void {
 		if (span?.to !== math.huge) return;
 		const problem = answer !== "put off" && answer?.success === false ? answer.error : undefined;
@@ -42,7 +42,7 @@ export class CommitSpans {
 		else span.to = span.server.world.now();
 	}
 
-	/** An edit has landed, so the commits below it are over. None is below it whose session `isLostSince` its start. */
+	/** Ends the commits that a stored edit depends on. It depends on none whose session `isLostSince` its start. */
 	public landed({ server, key, at }: Edit, isLostSince: (from: number) => boolean): void {
 		for (const span of this.undecided) {
 			if (span.server !== server || span.from >= at || !span.keys.includes(key) || isLostSince(span.from))

@@ -1,12 +1,12 @@
 import { Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
 
-/** What a game has been promised for the edits of one store on one server. */
+/** The guarantees that apply to the edits of one store on one server. */
 export interface Terms {
 	/** `lockless` edits wait for a flush. A `commit` or `message` is stored by its own call, and may fail. */
 	readonly kind: "session" | "lockless" | "commit" | "message";
 	readonly hasTails: boolean;
-	/** The period of saves or flushes, if it is not left to Baton. */
+	/** The period of saves or flushes, if it is not Baton's default. */
 	readonly saveSeconds?: number;
 	readonly isDropIn?: boolean;
 	/** For an edit that adds a large value: the size of the profile with it. */
@@ -27,41 +27,41 @@ export interface Landing {
 export interface Take {
 	readonly at: number;
 	readonly by?: Server;
-	/** The holder has given it back itself. */
+	/** True if the holder has released the lock itself. */
 	readonly isRelease: boolean;
 	readonly isOverwrite: boolean;
 	readonly call?: TraceCall;
 	/** When its transform last ran. */
 	readonly decidedAt: number;
-	/** The holder's keys, this one too, whose locks had to go by their age then, and were too young for that. */
+	/** The holder's keys, including this one, whose locks could only expire at that time, and had not yet. */
 	readonly young: ReadonlyArray<string>;
-	/** When that server has next had the lock. */
+	/** When that server next acquired the lock. */
 	regainedAt?: number;
 	/** If it is a redo record's prepare: the write that has removed the fenced lock. */
 	removal?: Pick<Take, "by" | "call">;
 }
 
-/** One change of one record, and what the cloud has seen of it. */
+/** One change of one record, and the writes that have stored it. */
 export interface Edit {
-	/** As the data name it. Unique in its record. */
+	/** The edit's name in the data. It is unique in its record. */
 	readonly id: defined;
 	readonly key: string;
 	readonly server: Server;
 	readonly terms: Terms;
 	readonly at: number;
-	/** Its first landing anywhere, and its first in the record. */
+	/** The first write that stored it anywhere, and the first that stored it in the record. */
 	landed?: Landing;
 	saved?: Landing;
-	/** When its record's data first had it. A message waits beside them before. */
+	/** When the record's data first had it. Until then, a message waits in the inbox. */
 	appliedAt?: number;
-	/** When it last landed in the primary log, and which places have it now. */
+	/** When it was last written to the primary log, and which logs have it now. */
 	enteredAt?: number;
 	isEntered?: boolean;
 	isSpilled?: boolean;
 	isReleaseLogged?: boolean;
-	/** Whether a taker would find it in one of them. */
+	/** True if a recovering server would find it in one of the logs. */
 	isKept?: boolean;
-	/** If only a redo record has had it: that one's keys, and when its server has taken it back. */
+	/** Set if only a redo record has had it: that record's keys, and when its server withdrew it. */
 	redoKeys?: ReadonlyArray<string>;
 	revokedAt?: number;
 	/** When an ordinary tail has taken it over from a redo record. */
@@ -70,23 +70,23 @@ export interface Edit {
 	overruledAt?: number;
 	/** Whether the spill has it only in a redo record. */
 	isSpilledInRedo?: boolean;
-	/** The first answered write of tails that had it, or else the last one. */
+	/** The first acknowledged log write that had it, or else the last one. */
 	carrier?: TraceCall;
-	/** When its own server took it out of the last place that had it, before the record had it. */
+	/** When its own server removed it from the last log that had it, before the record had it. */
 	erasedAt?: number;
 	/** Set once the record is no longer locked by its server. */
 	take?: Take;
-	/** An earlier such write, after which its server has got the lock back. */
+	/** An earlier write that ended the lock, after which its server got the lock back. */
 	lapse?: Take;
-	/** When a call has told that it is stored. */
+	/** When a call reported that it is stored. */
 	confirmedAt?: number;
-	/** When the restore, erasure or offline edit began that has replaced the data without knowing of it. */
+	/** The start of a restore, erasure or offline edit that replaced the data without having read this edit. */
 	overwrittenAt?: number;
 	/** Whether `onLockLost` has fired for its session. */
 	isLockLossReported?: boolean;
-	/** It never landed, and another holder's edit has its id. */
+	/** True if it was never stored, and another holder's edit has its id. */
 	isRedone?: boolean;
-	/** A load has lacked it, and that is judged. */
+	/** True if a load has lacked it, and that loss has been checked. */
 	isLost?: boolean;
 }
 
@@ -100,7 +100,7 @@ export interface Alarm {
 	readonly edit?: Edit;
 }
 
-/** Whether the lock has ended behind its holder's back: by another, or by a release from before the profile went on. */
+/** Returns true if the lock ended without its holder's knowledge: through another server, or a late release. */
 export function isUnawares({ take, at }: Pick<Edit, "take" | "at">): boolean {
 	return take !== undefined && (!take.isRelease || (take.call ?? take).at <= at);
 }

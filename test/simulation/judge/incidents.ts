@@ -2,13 +2,13 @@ import { Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
 import { LINES_MAP } from "../../../src/lockless/turnstile";
 
-/** Seconds that no call takes unless a fault or a queue holds it up. */
+/** The most seconds that a call takes unless a fault or a queue delays it. */
 const USUAL_SECONDS = { MemoryStore: 0.3, DataStore: 0.7 };
 /** Seconds after which a server no longer waits for a call. */
 const GIVEN_UP_SECONDS = 30;
-/** From so many seconds on, a heartbeat counts as failed although it lands. */
+/** A heartbeat that takes this many seconds counts as failed, even if it is applied. */
 const LATE_SECONDS = 2.9;
-/** How long before it takes a lock a server has asked for its holder's tails. */
+/** How long before taking a lock a server reads its holder's log. */
 export const ASKED_SECONDS = 15;
 /** The longest back-off: an incident can affect its server for this long after it ends. */
 export const BACKOFF_SECONDS = 35;
@@ -20,7 +20,7 @@ const LOW_BUDGET = 52;
 /** Whether a call was answered with no error, and within the usual latency. */
 export function isPrompt({ outcome, failure, service, at, answeredAt }: TraceCall, now = math.huge): boolean {
 	const seconds = service === "DataStore" ? USUAL_SECONDS.DataStore : USUAL_SECONDS.MemoryStore;
-	// A call that lands after its caller has heard an error has the outcome of that landing.
+	// A call that is applied after its caller got an error has the outcome of that write, so check `failure` too.
 	return outcome !== "failed" && failure === undefined && (answeredAt ?? now) - at <= seconds;
 }
 
@@ -60,7 +60,7 @@ function spanOf(call: TraceCall): CallSpan {
 export class Incidents {
 	/** When it last ran: now, its end, or the start of the pause in which it ended. */
 	public readonly stoppedAt: number;
-	/** Whether it has closed by itself, and so could have gone on trying. */
+	/** True if the server shut down instead of crashing, and so could have kept retrying. */
 	public readonly hasClosed: boolean;
 	/** When it began to close. */
 	public readonly closingAt?: number;
@@ -119,7 +119,9 @@ export class Incidents {
 		return [this.ofLog, this.freezes].some((spans) => overlaps(spans, from - LOG_RETRY_SECONDS, to));
 	}
 
-	/** Its waits for lockless keys of this key's kind, such as guilds: a flush queues behind transactions on any of them. */
+	/**
+	 * Returns its waits for lockless keys of this key's kind, such as guilds. A flush waits for transactions on any.
+	 */
 	public lockWaits(key: string, wasLocked: (call: TraceCall) => boolean): Array<Span> {
 		const kind = `^${key.match("^%a+")[0]}`;
 		const isOfKind = (name: string): boolean => name.find(kind)[0] === 1;
@@ -130,7 +132,9 @@ export class Incidents {
 		return this.calls.filter(isWait).map(spanOf);
 	}
 
-	/** Whether MemoryStore has failed to tell it of `holder`, just before it took a lock from that server. */
+	/**
+	 * Returns true if MemoryStore failed to return the keys of `holder` just before this server took a lock from it.
+	 */
 	public wasCutOff({ jobId }: Server, takenAt: number): boolean {
 		return this.calls.some((call) => {
 			const isLately = call.at <= takenAt && call.at >= takenAt - ASKED_SECONDS;

@@ -12,17 +12,17 @@ import { checkProgress, isPending } from "./progress";
 import { Reader, Trail } from "./trail";
 import { judgeRevoked } from "./redoRecords";
 
-/** How the search's counts begin. */
+/** The prefixes of the counters that the search prints. */
 export const EXEMPTED = "exempted: ";
 export const JUDGED = "edits judged";
 
-/** Where a game's verdicts go. */
+/** Receives a game's broken rules and counters. */
 export interface Verdicts {
 	broken(key: string, text: string, at?: number): void;
 	count(what: string, times?: number): void;
 }
 
-/** The usual terms: a driver's session, with everything left to Baton. */
+/** The guarantees of a driver's session with default options. */
 export const SESSION: Terms = { kind: "session", hasTails: true };
 
 /**
@@ -48,14 +48,14 @@ export class Judge implements CheckerContext {
 		);
 	}
 
-	/** A profile has accepted an edit, or a call begins that is to store one. */
+	/** Call this when a profile has accepted an edit, or before a call that stores one. */
 	public made(server: Server, key: string, id: defined, terms = SESSION): Edit {
 		const edit = { id, key, server, terms, at: this.world.now() };
 		this.trail.add(edit);
 		return edit;
 	}
 
-	/** A call has told that these edits are stored. */
+	/** Call this when a call has reported that these edits are stored. */
 	public confirmed(key: string, ids: ReadonlyArray<defined>): void {
 		const told = new Set(ids);
 		for (const edit of this.trail.editsOf(key)) {
@@ -67,7 +67,7 @@ export class Judge implements CheckerContext {
 		}
 	}
 
-	/** A profile's `onLockLost` has told the game. */
+	/** Call this when a profile's `onLockLost` has fired. */
 	public toldLost(server: Server, key: string): void {
 		for (const edit of this.trail.editsOf(key))
 			if (edit.server === server && edit.take !== undefined) edit.isLockLossReported = true;
@@ -77,7 +77,7 @@ export class Judge implements CheckerContext {
 		for (const loss of checkLoad(this, load)) this.losses.push(loss);
 	}
 
-	/** Runs a call that replaces a record's data with what it has read at `readAt`. Yields as that does. */
+	/** Runs a call that replaces a record's data with what it read at `readAt`. Yields if that call does. */
 	public overwrites<T>(server: Server, key: string, readAt: number, call: () => T): T {
 		const overwrite = { server, key, readAt, from: this.world.now(), to: math.huge };
 		this.trail.overwrites.push(overwrite);
@@ -91,7 +91,7 @@ export class Judge implements CheckerContext {
 		this.verdicts.count(EXEMPTED + name);
 	}
 
-	/** Call it once, when the game is over. If the faults have ended, it yields until running servers have saved. */
+	/** Call this once, when the game is over. If the faults have ended, it yields until running servers have saved. */
 	public finish(): void {
 		const { edits } = this.trail;
 		const { verdicts, world } = this;
@@ -109,7 +109,7 @@ export class Judge implements CheckerContext {
 		for (const loss of this.losses) judgeLoss(this, loss);
 		verdicts.count(JUDGED, edits.size());
 		for (const [{ name }, exempted] of this.exempted) verdicts.count(EXEMPTED + name, exempted.size());
-		// One alarm of each rule for a record tells the story.
+		// Report each rule only once for each record.
 		const told = new Set<string>();
 		for (const alarm of this.alarms.sort((a, b) => a.at < b.at || (a.at === b.at && a.text < b.text))) {
 			const topic = `${alarm.rule} ${alarm.key}`;

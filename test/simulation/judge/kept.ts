@@ -8,19 +8,19 @@ import { ASKED_SECONDS, isPrompt } from "./incidents";
 import { hasWarned } from "./warnings";
 import { whyUnexecuted } from "./redoRecords";
 
-/** How old a proof of a stop may be when the taking transform runs, and a little for its read. */
+/** How old the proof of a crash may be when the transform takes the lock, plus a margin for its read. */
 const PROOF_SECONDS = 4;
 
-/** No release is given up sooner. */
+/** The shortest timeout of a release. */
 const GIVEN_UP_SECONDS = 5;
 
-/** The codes of the warnings by which a taker tells of a loss. */
+/** The codes with which a recovering server warns of a loss. */
 const LOSSES = ["[log_missing]", "[peek_incomplete]", "[edits_dropped]"];
 
-/** The codes of the warnings by which a holder tells that the edits after a commit are at risk. */
+/** The codes with which a holder warns that the edits after a commit are at risk. */
 const EDITS_AT_RISK = ["[commit_stuck]", "[commit_left_over]", "[edits_dropped]"];
 
-/** What a server was given as a record's data. */
+/** The data that a load has returned. */
 export interface Load {
 	readonly server: Server;
 	readonly key: string;
@@ -29,14 +29,16 @@ export interface Load {
 	readonly since: number;
 }
 
-/** An edit that had landed, and that a load has lacked. */
+/** An edit that was stored, and that a later load lacks. */
 export interface Loss {
 	readonly edit: Edit;
 	readonly load: Load;
 	readonly at: number;
 }
 
-/** Kept: a load has, exactly once, all that was confirmed or had landed when it began. Returns what it lacks. */
+/**
+ * Checks that a load has exactly once all edits that were confirmed or stored when it began. Returns those it lacks.
+ */
 export function checkLoad(checker: CheckerContext, load: Load): Array<Loss> {
 	const { server, key, ids, since } = load;
 	const at = server.world.now();
@@ -54,7 +56,7 @@ export function checkLoad(checker: CheckerContext, load: Load): Array<Loss> {
 	});
 }
 
-/** Kept at every instant, so also without a crash: a server's tails have an edit until its record does. */
+/** Checks that a server's log keeps an edit until its record has it, whether or not the server crashes. */
 export function judgeErased(checker: CheckerContext, edit: Edit): void {
 	const { key, server, erasedAt: at } = edit;
 	if (at === undefined || checker.trail.isOverwritten(edit, at)) return;
@@ -68,7 +70,7 @@ export function judgeErased(checker: CheckerContext, edit: Edit): void {
 	});
 }
 
-/** Whether a primary log from before the edit has landed late, in place of the lost one. */
+/** Returns true if a late write has replaced the lost primary log with one from before the edit. */
 function isReplaced(checker: CheckerContext, { server, at: madeAt }: Edit, { at }: Take): boolean {
 	const isEntry = ({ service, store, key, wrote, appliedAt = 0 }: TraceCall): boolean =>
 		service === "MemoryStore" && store === TAILS && key === server.jobId && wrote && appliedAt < at;
@@ -78,13 +80,13 @@ function isReplaced(checker: CheckerContext, { server, at: madeAt }: Edit, { at 
 	});
 }
 
-/** Why the taker could not have read the tail with this edit. */
+/** Returns why the recovering server could not have read the tail with this edit. */
 function whyUnread(checker: CheckerContext, edit: Edit, take: Take): Exemption | undefined {
 	const { server, landed, enteredAt = math.huge, redoKeys } = edit;
 	// A redo record no longer counts once a later generation has the edit in an ordinary tail.
 	const isSpilled = edit.isSpilled === true && !(edit.isSpilledInRedo === true && redoKeys === undefined);
 	const { by, decidedAt } = take;
-	// Its release had failed or was given up, the player had come back, and then it has landed after all.
+	// The release failed or timed out, the player rejoined, and the release was applied after all.
 	if (take.isRelease && take.call !== undefined) {
 		const { at, failure } = take.call;
 		if (at + (failure !== undefined ? 0 : GIVEN_UP_SECONDS) <= edit.at) return EXEMPTIONS.lateRelease;
@@ -93,7 +95,7 @@ function whyUnread(checker: CheckerContext, edit: Edit, take: Take): Exemption |
 	if (checker.blind.has(by)) return EXEMPTIONS.unread;
 	const wasSilent = checker.incidentsOf(server).wasLogDisturbed(decidedAt - PROOF_SECONDS, decidedAt);
 	if (wasSilent && landed!.at > decidedAt - PROOF_SECONDS) return EXEMPTIONS.returned;
-	// The taker had read only the redo record, which the returning holder's writes have ended.
+	// The recovering server had read only the redo record, which the returning holder's writes invalidated.
 	if (wasSilent && (edit.leftRedoAt ?? -math.huge) > decidedAt - PROOF_SECONDS) return EXEMPTIONS.failedRedo;
 	// A replay that has only fenced the lock leaves the log to the server that removes it.
 	const readAt = take.removal?.call?.appliedAt ?? take.at;
@@ -102,18 +104,18 @@ function whyUnread(checker: CheckerContext, edit: Edit, take: Take): Exemption |
 	return !isSpilled && checker.incidentsOf(by).wasCutOff(server, decidedAt) ? EXEMPTIONS.missing : undefined;
 }
 
-/** Whether somebody has warned of tails that are out of reach, or nobody could know of them. */
+/** Returns true if a server has warned of the unreadable log, or none could have known of it. */
 function isTold(checker: CheckerContext, edit: Edit, take: Take): boolean {
 	const { server, key } = edit;
 	const { at } = take;
 	const { by, call } = take.removal ?? take;
-	// A taker knows whose lock it took only from the answer of that write.
+	// A server learns whose lock it took only from the response to that write.
 	const isHeard =
 		call !== undefined &&
 		call.fault === undefined &&
 		isPrompt(call) &&
 		call.answeredAt! < (by!.endedAt ?? math.huge);
-	// Nor can it tell a server that never had a spill from one that a sweep has cleared away.
+	// Nor can it distinguish a server that never had a spill from one whose spill a sweep has removed.
 	if (!isHeard || (checker.trail.listed.get(server.jobId) ?? math.huge) > at) return true;
 	if (isReplaced(checker, edit, take)) return true;
 	const isSwept = server.world.servers.some((other) =>
@@ -129,7 +131,7 @@ function isTold(checker: CheckerContext, edit: Edit, take: Take): boolean {
 	);
 }
 
-/** Call it at the end of the game, since the warning of a loss may follow the load. */
+/** Call this at the end of the game, since the warning of a loss may follow the load. */
 export function judgeLoss(checker: CheckerContext, { edit, load, at }: Loss): void {
 	const { key, server, take, saved, landed, confirmedAt } = edit;
 	if (edit.overwrittenAt !== undefined) return checker.exempt(edit, EXEMPTIONS.overwritten);

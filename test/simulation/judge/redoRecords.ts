@@ -6,7 +6,7 @@ import { Exemption, EXEMPTIONS } from "./exemptions";
 import { BACKOFF_SECONDS, hasFailed, overlaps } from "./incidents";
 import { FAILING, hasWarned, warnsOf } from "./warnings";
 
-/** A taker tries a step of a redo record for 15 s, and its last try may hang. */
+/** A recovering server tries a step of a redo record for 15 s, and its last try may hang. */
 const FAILED_SECONDS = 30;
 /** Rule E18: a redo record that keeps failing is not given up sooner. */
 const PATIENCE_SECONDS = 500;
@@ -23,7 +23,7 @@ function hasFailingLog(checker: CheckerContext, server: Server, from: number, to
 	return !failures.isEmpty() && warnsOf(server, from, FAILING);
 }
 
-/** Whether nothing has kept the commits below an edit from having a redo record by `at` (rule E15). */
+/** Returns true if nothing kept the commits that an edit depends on from having a redo record by `at` (rule E15). */
 export function needsRedo(checker: CheckerContext, { server, at: madeAt }: Edit, at: number): boolean {
 	const { commits, trail } = checker;
 	const lacksTails = ({ server: of, terms }: Edit): boolean =>
@@ -50,7 +50,7 @@ export function judgeRevoked(checker: CheckerContext, edit: Edit): void {
 	checker.raise({ rule: hasCause ? "told" : "kept", at, key, server, edit, text });
 }
 
-/** Why a taker could not have stored the redo record that had this edit. */
+/** Returns why a recovering server could not have stored the redo record that had this edit. */
 export function whyUnexecuted(checker: CheckerContext, edit: Edit, take: Take): Exemption | undefined {
 	const { server, redoKeys, landed } = edit;
 	if (redoKeys === undefined) return undefined;
@@ -64,16 +64,16 @@ export function whyUnexecuted(checker: CheckerContext, edit: Edit, take: Take): 
 	const { stoppedAt, ofStores } = checker.incidentsOf(server);
 	const isOfRedo = (key = "", store = ""): boolean =>
 		redoKeys.includes(key) || store === MARKER_STORE || key.sub(1, 6) === "CKTxn_";
-	// Its server was only silent, and has gone on writing.
+	// Its server only missed heartbeats, and has kept writing.
 	const isAlive = stoppedAt > take.at && !ofStores.isEmpty();
-	// The take of another participant may have given the redo record up long before.
+	// The recovery of another participant may have abandoned the redo record long before.
 	const takes = [take, ...redoKeys.mapFiltered((key) => checker.trail.takeOf(server, key, take.at))];
 	const isFailing = server.world.servers.some(
 		(taker) =>
 			taker !== server &&
 			checker.incidentsOf(taker).ofStores.some(({ call }) => {
 				const isLately = takes.some(({ at, call: taking }) => {
-					// The taking write itself may have been held up.
+					// The write that took the lock may itself have been delayed.
 					const triedAt = taking?.at ?? at;
 					return at >= landed!.at && call.at <= at + FAILED_SECONDS && call.at >= triedAt - FAILED_SECONDS;
 				});
@@ -82,7 +82,7 @@ export function whyUnexecuted(checker: CheckerContext, edit: Edit, take: Take): 
 				);
 			}),
 	);
-	// Its server has withdrawn some of its flags, so the locks expire at different times.
+	// Its server has cleared `Presence` in only some of its locks, so they expire at different times.
 	const isEarly = takes.some(({ young }) => redoKeys.some((key) => young.includes(key)));
 	const isOutwaited = (isFailing || isEarly) && take.at >= landed!.at + PATIENCE_SECONDS;
 	// Rule E17: a participant's save after its own commit ends the redo record, and does not wait for a failing log.

@@ -15,7 +15,7 @@ import { Edit, Landing, Take } from "./edit";
 import { hasFailed, isPrompt } from "./incidents";
 import { hasWarned } from "./warnings";
 
-/** How a game's data tell their own history. Keys are unique among its stores. */
+/** How to read the applied edits from a game's data. Keys are unique among its stores. */
 export interface Reader {
 	readonly stores: ReadonlyArray<string>;
 	/** The edits that these data have, each as often as it was applied. */
@@ -24,7 +24,7 @@ export interface Reader {
 	readonly idOfMessage?: (value: never) => defined | undefined;
 }
 
-/** A restore, erasure or offline edit. It knows of what had landed by `readAt`. */
+/** A restore, erasure or offline edit. It has read what was stored by `readAt`. */
 export interface Overwrite {
 	readonly server: Server;
 	readonly key: string;
@@ -36,14 +36,14 @@ export interface Overwrite {
 interface Stored {
 	readonly version: StoredVersion;
 	readonly record?: StoredRecord;
-	/** Who has written its lock first, and when that server last wrote. */
+	/** The server that first wrote the record's lock, and when that server last wrote. */
 	readonly holder?: Server;
 	readonly heldAt: number;
 }
 
-/** A session may hear of an overwrite so late. */
+/** The longest that a session takes to notice an overwrite. */
 const OVERHEARD_SECONDS = 5;
-/** A call may find a version that has been replaced for so long. */
+/** The longest that a call may still return a replaced version. */
 const CACHE_SECONDS = 4;
 /** Rule T3.4, and the time between a redo record's prepare and the taking write. */
 const STALE_SECONDS = { claiming: 600 + 25, other: 240 + 25 };
@@ -58,7 +58,7 @@ export class Trail {
 	public readonly overwrites = new Array<Overwrite>();
 	/** When MemoryStore lost everything. */
 	public readonly flushes = new Array<number>();
-	/** By JobId, when each server's first spill has landed: only then can a sweep or a taker find it. */
+	/** By JobId, when each server's first spill was stored. Only then can a sweep or a recovering server find it. */
 	public readonly listed = new Map<string, number>();
 	private readonly ofKey = new Map<string, Array<Edit>>();
 	private readonly stored = new Map<string, Stored>();
@@ -66,9 +66,9 @@ export class Trail {
 	private readonly takes = new Map<string, Array<Take>>();
 	/** By key: when its record had a lock or an undecided commit. */
 	private readonly locks = new Map<string, Array<{ readonly from: number; to: number }>>();
-	/** By JobId: the number of the generation in each place. */
+	/** By JobId: the number of the generation in each log. */
 	private readonly ranks = new Map<string, Record<Place, number>>();
-	/** By JobId: the edits that only tails can have so far. */
+	/** By JobId: the edits that so far can only be in the log. */
 	private readonly unsaved = new Map<string, Array<Edit>>();
 
 	public constructor(
@@ -135,7 +135,7 @@ export class Trail {
 			.pop();
 	}
 
-	/** Each such write that has left it without the lock at some moment from `from` to `to`. */
+	/** Returns each such write that left the server without the lock at some moment from `from` to `to`. */
 	public takesOf({ name }: Server, key: string, from: number, to: number): ReadonlyArray<Take> {
 		return (
 			this.takes
@@ -149,7 +149,7 @@ export class Trail {
 		return this.takesOf(server, key, from, to).some(({ isRelease }) => !isRelease);
 	}
 
-	/** Whether an overwrite of the edit's record had begun by `at`. An erasure takes the tail out first. */
+	/** Returns true if an overwrite of the edit's record had begun by `at`. An erasure removes the tail first. */
 	public isOverwritten(edit: Edit, at: number): boolean {
 		return this.overwrites.some(({ key, from, to }) => key === edit.key && from <= at && to >= edit.at);
 	}
@@ -245,7 +245,7 @@ export class Trail {
 		return hasCause && hasWarned(server, readAt, `"${key}"`, "[peek_incomplete]");
 	}
 
-	/** Only a lock that claims a heartbeat goes by a proof, and a taker has one only if its own lock does. */
+	/** A lock is taken by proof only if it has `Presence`, and only by a server whose own lock has it too. */
 	private youngLocks(key: string, taken: Stored): ReadonlyArray<string> {
 		const claims = ({ record }: Stored): boolean => record?.Lock?.Presence === true;
 		const isYoung = (each: Stored): boolean =>
@@ -262,7 +262,7 @@ export class Trail {
 		this.pushTails(jobId, "spill", A ?? G, () => unpackStored(packed) as StoredTails);
 	}
 
-	/** A tail has landed with what a taker would make of it at that instant. */
+	/** Call this when a tail is stored, with the data that a recovering server would get at that moment. */
 	private pushTails(jobId: string, place: Place, rank: number, read: () => StoredTails): void {
 		const earlier = { primary: 0, spill: 0, ...this.ranks.get(jobId) };
 		const isNewer = rank > math.max(earlier.primary, earlier.spill);
@@ -290,7 +290,7 @@ export class Trail {
 			const isInRedo = isInRedoPart && (gone.isEmpty() || edit.redoKeys !== undefined);
 			if (isInRedoPart && !isInRedo) edit.overruledAt ??= now;
 			const isThere = ids.has(edit.id) || isInRedo;
-			// A redo record that MemoryStore has lost is taken back by the next generation that lacks it.
+			// A redo record that MemoryStore has lost is withdrawn by the next generation that lacks it.
 			const wasKept = edit.isKept === true || (edit.redoKeys !== undefined && isNewer);
 			edit[place === "spill" ? "isSpilled" : "isEntered"] = isThere;
 			if (place === "spill") edit.isSpilledInRedo = isInRedo;
@@ -300,7 +300,7 @@ export class Trail {
 			edit.isKept =
 				edit.isReleaseLogged === true || (ranks.primary >= ranks.spill ? edit.isEntered : edit.isSpilled);
 			if (wasKept && edit.isKept !== true && edit.take === undefined) this.erase(edit, isNewer);
-			// A write that lands behind a newer generation is never read.
+			// A write that is applied after a newer generation is never read.
 			if (!isThere || edit.isKept !== true) continue;
 			edit.revokedAt = undefined;
 			if (!isInRedo && edit.redoKeys !== undefined) edit.leftRedoAt = now;
@@ -321,7 +321,9 @@ export class Trail {
 		}
 	}
 
-	/** Rule T5.5: a note puts the last answered generation back, so an unanswered one counts as not sent from then on. */
+	/**
+	 * Rule T5.5: a refresh restores the last acknowledged generation, so an unacknowledged one then counts as not sent.
+	 */
 	private erase(edit: Edit, isByNewer: boolean): void {
 		// A newer generation without the redo record keeps the other edits of an unanswered one.
 		if (isAnswered(edit.carrier!) || (isByNewer && edit.redoKeys !== undefined)) {
@@ -331,7 +333,7 @@ export class Trail {
 		const since = edit.landed?.at ?? math.huge;
 		edit.landed = undefined;
 		edit.redoKeys = undefined;
-		// The edits of that generation which are saved by now have landed with their saves.
+		// That generation's edits that are saved by now count as stored by their saves.
 		for (const other of this.edits) {
 			const { server, landed, saved, carrier } = other;
 			if (server !== edit.server || saved === undefined || carrier === undefined || isAnswered(carrier)) continue;
@@ -343,7 +345,7 @@ export class Trail {
 		const ids = new Set<defined>();
 		const record = this.stored.get(key)?.record;
 		if (record?.Lock?.JobId !== jobId) return ids;
-		// A tail goes on from a committed outcome.
+		// A tail continues from a committed outcome.
 		for (const Data of record.Pending !== undefined ? [record.Data, record.Pending.Data] : [record.Data]) {
 			const base = { ...record, Data };
 			const newest = withTail(base, record.Lock, tail);
@@ -374,7 +376,7 @@ export class Trail {
 	}
 }
 
-/** Whether its server has heard in time that it is stored. */
+/** Returns true if the write was acknowledged before its timeout. */
 function isAnswered(call: TraceCall): boolean {
 	return call.answeredAt !== undefined && isPrompt(call);
 }

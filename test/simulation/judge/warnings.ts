@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 
-/** A server warns of each cause once in so many seconds. */
+/** The interval between a server's warnings for the same cause. */
 const QUIET_SECONDS = 300;
 
 /** The causes of `tails.uncovered`, each with the code of the warning that the guarantees promise. */
@@ -32,7 +32,7 @@ const LOSSES = [
 
 export type Cause = keyof typeof WARNINGS;
 
-/** The causes that tell of failing tails. */
+/** The causes that mean that the log is failing. */
 export const FAILING: ReadonlyArray<Cause> = ["heartbeat", "entry", "spill", "size", "slow"];
 
 /** When a server has first given a warning with all of these parts, at `since` or later. A line break matches its end. */
@@ -54,7 +54,7 @@ export function hasWarned(server: Server, since: number, ...parts: Array<string>
 /** Whether a warning of one of these causes covers `from`, or has come since. */
 export function warnsOf(server: Server, from: number, causes: ReadonlyArray<Cause>): boolean {
 	return causes.some((cause) => {
-		// Presence warns once for an outage of any length.
+		// Failing heartbeats cause one warning for an outage of any length.
 		const since = cause === "heartbeat" ? 0 : from - QUIET_SECONDS;
 		return hasWarned(server, since, WARNINGS[cause], FAILING_STORES[cause] ?? "");
 	});

@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 
-/** What an operation told the game. */
+/** The result that the game got for a commit. */
 export type Told = "committed" | "failed" | "unknown";
 
 /** A trade, transaction or purchase of the simulated game. */
@@ -16,7 +16,7 @@ export interface Operation {
 	name?: string;
 }
 
-/** Every trade, transaction and purchase: which records hold it, and whether what the game was told of it is true. */
+/** Checks every trade, transaction and purchase: which records hold it, and whether its result was true. */
 export class CommitChecker {
 	public readonly all = new Array<Operation>();
 	/** The records that hold each, as a reader resolves them. */
@@ -24,7 +24,7 @@ export class CommitChecker {
 
 	public constructor(private readonly broken: (key: string, text: string) => void) {}
 
-	/** One begins. */
+	/** Call this when a commit begins. */
 	public begin(kind: Operation["kind"], server: Server, now: number): Operation {
 		const operation: Operation = { id: this.all.size() + 1, kind, server, startedAt: now, keys: [] };
 		this.all.push(operation);
@@ -49,7 +49,7 @@ export class CommitChecker {
 			this.broken(this.firstOf(operation), `operation ${id} is called failed, and is committed`);
 	}
 
-	/** A record came to hold it. */
+	/** Call this when a record first holds the commit. */
 	public applied(id: number, key: string): void {
 		const operation = this.all[id - 1];
 		if (operation === undefined || !operation.keys.includes(key)) {

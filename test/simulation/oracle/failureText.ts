@@ -2,7 +2,7 @@ import { describeCall } from "../../../kit/cloud/trace";
 import { World } from "../../../kit/cloud/world";
 import { Oracle } from "./oracle";
 
-/** How much of it is shown. */
+/** How much of the trace a failure's report shows. */
 const LINES = 160;
 
 /** Which rules were broken, what was thrown, and what had happened to the first one's key. */

@@ -4,17 +4,17 @@ import { StoredJournals } from "./storedJournals";
 /** The name of an inbox entry that holds a message for somebody else. */
 export const KEPT = "CKKept";
 
-/** The letters that wait in their senders' records, because the recipients' have refused them. */
+/** Tracks the messages that wait in their senders' records, because the recipients' records rejected them. */
 export class KeptMessages {
-	/** By letter: the transactions that have kept it. One that runs again may keep it again. */
+	/** By message: the transactions that have kept it. One that runs again may keep it again. */
 	private readonly keepers = new Map<number, Set<string>>();
-	/** By the sender's key: the letters that are there now. */
+	/** By the sender's key: the messages that wait there now. */
 	public readonly waiting = new Map<string, ReadonlyArray<number>>();
 	private readonly forwardings = new Set<string>();
 
 	public constructor(private readonly evidence: StoredJournals) {}
 
-	/** Notes what a record keeps, and returns its own letters. Each try to forward one binds a copy, void unless committed. */
+	/** Notes the messages that a record keeps, and returns its own. A forwarded copy counts only if it is committed. */
 	public sort(key: string, inbox: ReadonlyArray<StoredMessage>): ReadonlyArray<StoredMessage> {
 		this.waiting.delete(key);
 		return inbox.filter(({ Name, Value, Tx }) => {
@@ -27,7 +27,7 @@ export class KeptMessages {
 		});
 	}
 
-	/** Whether a letter has ever been kept. */
+	/** Returns true if a message has ever been kept. */
 	public has(id: number): boolean {
 		return this.keepers.has(id);
 	}
@@ -37,7 +37,7 @@ export class KeptMessages {
 		return [...(this.keepers.get(id) ?? new Set<string>())].some((tx) => this.isCommitted(tx));
 	}
 
-	/** How many markers stay because a try to forward a letter was aborted (rule E11). */
+	/** Returns how many markers remain because a try to forward a message was aborted (rule E11). */
 	public countAborted(): number {
 		return [...this.forwardings].filter((tx) => this.evidence.marker(tx) === "aborted").size();
 	}

@@ -10,14 +10,14 @@ const SWEEP_SECONDS = 40 * 60;
 const VISIT_SECONDS = 80;
 const PRESENCE = "CKPresence";
 
-/** What a server has in either store, in words. With `tailsOnly`, a primary log without tails is let be: it expires. */
+/** Describes what a server has left in both stores. `tailsOnly` ignores an empty primary log, which expires. */
 function leftBy({ world, jobId }: Server, tailsOnly: boolean): string | undefined {
 	if (world.store(TAILS).info(jobId) !== undefined) return "its spill";
 	const entry = world.services.memory.memory.inspect(TAILS, jobId)?.value as StoredTails | undefined;
 	return entry === undefined || (tailsOnly && entry.T.isEmpty()) ? undefined : "its primary log";
 }
 
-/** Whether a late write has made a closed server's primary log anew. No list leads to that one, and it expires. */
+/** Returns true if a late write has recreated a closed server's primary log. No sweep finds that, and it expires. */
 function isRemade(server: Server): boolean {
 	const { world, jobId: key } = server;
 	const calls = world.trace.select({ server, service: "MemoryStore", store: TAILS, key });
@@ -55,7 +55,7 @@ export function judgeClosed(oracle: Oracle): void {
 	}
 }
 
-/** T5.10: the servers that have ended are cleared away although no player returns. Yields until then. */
+/** Checks that ended servers are cleaned up although no player returns (rule T5.10). Yields until then. */
 export function awaitSweep(oracle: Oracle): void {
 	const { world } = oracle;
 	const { listed } = oracle.edits.trail;

@@ -5,7 +5,7 @@ import { KeptMessages } from "./keptMessages";
 import type { RecordChecker } from "./recordChecker";
 import type { Operation } from "./commitChecker";
 
-/** What the sender of a letter was told. */
+/** The result that a message's sender got. */
 export type LetterTold = "sent" | "failed" | "unknown";
 
 /** A message of the simulated game. Its effect is its number in the data of whoever gets it. */
@@ -20,18 +20,18 @@ export interface Letter {
 	told?: LetterTold;
 }
 
-/** Where a letter is. */
+/** Where a message is. */
 type Place = "bound" | "waiting" | "data";
 
-/** Every message of a simulated world: each counts once, unless its sender was told otherwise, and in order. */
+/** Checks that every message is applied once and in order, unless its sender got an error. */
 export class MessageChecker {
 	public readonly all = new Array<Letter>();
-	/** By key: where each letter to it is. */
+	/** By key: where each message to it is. */
 	private readonly places = new Map<string, ReadonlyMap<number, Place>>();
-	/** By key and server: the last plain letter that came. */
+	/** By key and server: the last message that arrived outside a transaction. */
 	private readonly last = new Map<string, number>();
 
-	/** By letter: the id of its transaction, once the letter was seen. */
+	/** By message: the id of its transaction, once the message was seen. */
 	private readonly transactions = new Map<number, string>();
 	/** Transactions whose members have run again. */
 	private readonly voided = new Set<string>();
@@ -41,14 +41,14 @@ export class MessageChecker {
 		this.kept = new KeptMessages(oracle.evidence);
 	}
 
-	/** One is about to be sent. */
+	/** Call this before a message is sent. */
 	public begin(fields: Omit<Letter, "id" | "told">): Letter {
 		const letter: Letter = { ...fields, id: this.all.size() + 1 };
 		this.all.push(letter);
 		return letter;
 	}
 
-	/** Its sender is told. What was sent is there, also as a part of the data if that was told. */
+	/** Call this with the sender's result. A sent message must be stored, and be in the data if the result says so. */
 	public tell(letter: Letter, told: LetterTold, isApplied = false): void {
 		const { id, key } = letter;
 		letter.told = told;
@@ -73,7 +73,7 @@ export class MessageChecker {
 		}
 	}
 
-	/** Rules 9.1, 9.5 and 10.2: judges what one durable write has done to the letters of a record. */
+	/** Checks what one stored write has done to a record's messages (rules 9.1, 9.5 and 10.2). */
 	public judge({ key, record, view, taken }: RecordChecker, writer: string | undefined): void {
 		const letters = view?.letters ?? [];
 		const inbox = this.withoutVoided(key, this.kept.sort(key, record?.Meta.Inbox ?? []));
@@ -115,7 +115,7 @@ export class MessageChecker {
 		return !this.kept.waiting.isEmpty();
 	}
 
-	/** Everything is over: what was sent has come, and of what was called off nothing is left. */
+	/** Call this at the end. Checks that sent messages have arrived, and that nothing is left of cancelled ones. */
 	public judgeEnd(): void {
 		for (const [key, ids] of this.kept.waiting) this.oracle.broken(key, `letter ${ids[0]} is still kept`);
 		for (const letter of this.all) {
@@ -131,7 +131,7 @@ export class MessageChecker {
 		}
 	}
 
-	/** A transaction that runs again sends its letter again. The copy of the failed run must never be committed. */
+	/** A transaction that runs again sends its message again. The failed run's copy must never be committed. */
 	private withoutVoided(key: string, inbox: ReadonlyArray<StoredMessage>): ReadonlyArray<StoredMessage> {
 		for (const { Value, Tx } of inbox) {
 			const id = Value as number;

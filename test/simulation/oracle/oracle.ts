@@ -18,13 +18,13 @@ import { headOf, StoredTails, TailLog, TAILS } from "../common/tailLog";
 
 /** The store of the users' records. */
 export const WALLETS = "Wallets";
-/** The store of the guilds', which all servers share. */
+/** The store of the guilds' records, which all servers share. */
 export const GUILDS = "Guilds";
 
 /** A key that may be erased, which the rules forbid for all others. */
 export const UNJUDGED = "Unjudged";
 
-/** A late decision of something whose record of it is gone. */
+/** A decision that arrives after its journal or marker is gone. */
 export const MADE_ANEW = "a decision made anew after its end, that nothing points at";
 
 /** One update that a profile accepted. */
@@ -36,9 +36,9 @@ export interface Deposit extends Gift {
 	readonly session: number;
 	/** Queued on a lockless profile, and so written under no session's lock. */
 	readonly isQueued: boolean;
-	/** Whether a call has told that it is stored. */
+	/** When a call reported that it is stored. */
 	acknowledgedAt?: number;
-	/** The call that was to take it has failed. */
+	/** True if the call that should have accepted it has failed. */
 	isRefused?: boolean;
 	/** What it has left a wallet with. */
 	belongings?: BulkData;
@@ -51,11 +51,11 @@ export interface Violation {
 	readonly text: string;
 }
 
-/** All that is known to be true of a simulated world, whatever its servers believe, and the rules that were broken. */
+/** Tracks the true state of a simulated world, whatever its servers believe, and the rules that were broken. */
 export class Oracle {
 	public readonly deposits = new Array<Deposit>();
 	public readonly violations = new Array<Violation>();
-	/** How often something rare came about. */
+	/** How often each rare state was reached. */
 	public readonly counts = new Map<string, number>();
 	public readonly evidence = new StoredJournals();
 	/** The tokens of the locks that were requested through MemoryStore. */
@@ -100,7 +100,7 @@ export class Oracle {
 		return checker;
 	}
 
-	/** Enters a server; one without handoff knows nothing of presence. */
+	/** Registers a server. One without handoff reads no heartbeats. */
 	public addServer(server: Server, handoff: boolean): void {
 		this.servers.set(server.jobId, server);
 		if (handoff) return;
@@ -112,7 +112,7 @@ export class Oracle {
 		return this.servers.get(jobId);
 	}
 
-	/** Age at which a lock can be taken by it: one whose holder beats lives 2.5 times as long. */
+	/** The age at which a lock expires. It is 2.5 times as long for a lock with `Presence`. */
 	public staleAfter({ Presence }: StoredLock): number {
 		return this.staleSeconds * (Presence === true ? 2.5 : 1);
 	}
@@ -135,13 +135,13 @@ export class Oracle {
 		return this.sessions;
 	}
 
-	/** Enters a deposit; its number. */
+	/** Registers a deposit, and returns its number. */
 	public deposit(deposit: Omit<Deposit, "at">): number {
 		this.deposits.push({ ...deposit, at: this.world.now() });
 		return this.deposits.size();
 	}
 
-	/** I4, acknowledged is durable: a call has told that these deposits are stored. They are, and stay so. */
+	/** Checks that deposits which a call has reported as stored are stored, and stay so (I4). */
 	public acknowledge(key: string, deposits: ReadonlyArray<number>, who: string): void {
 		const checker = this.checker(key);
 		for (const id of deposits) {
@@ -198,7 +198,7 @@ export class Oracle {
 		this.broken(key, `${who} sees ${describe(data)}, which nobody could find since it began`);
 	}
 
-	/** `at` is for what is found out afterwards. */
+	/** Pass `at` for a problem that is found after it happened. */
 	public broken(key: string, text: string, at = this.world.now()): void {
 		this.world.trace.note("rule", `BROKEN for ${key}: ${text}`);
 		this.violations.push({ at, key, text });
@@ -208,7 +208,7 @@ export class Oracle {
 		this.counts.set(what, (this.counts.get(what) ?? 0) + times);
 	}
 
-	/** One durable write. */
+	/** Call this for each stored write. */
 	private push(store: string, key: string, version: StoredVersion): void {
 		if (!version.deleted) this.writes += 1;
 		if (store === TAILS) {
@@ -263,7 +263,7 @@ export class Oracle {
 		this.judge(waiting, version.writer);
 	}
 
-	/** I7, one decision: nobody may find another one than was made. */
+	/** Checks that no reader finds another decision than the one that was made (I7). */
 	private noteFlip(what: string, before: string | undefined, waiting: ReadonlyArray<RecordChecker>): void {
 		if (before === undefined) return;
 		if (waiting.isEmpty()) return this.count(MADE_ANEW);

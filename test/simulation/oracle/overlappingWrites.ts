@@ -35,7 +35,7 @@ function restartsIn(calls: ReadonlyArray<TraceCall>): ReadonlyMap<TraceCall, num
 	return beganAt;
 }
 
-/** Every such write in a trace, in the order of the calls. What Baton keeps for itself, all with `CK`, does not count. */
+/** Returns every such write in a trace, in call order. Baton's own keys, which begin with `CK`, do not count. */
 export function overlapsIn(calls: ReadonlyArray<TraceCall>): ReadonlyArray<Overlap> {
 	const overlaps = new Array<Overlap>();
 	/** By server, store and key: the writes that may still be under way. */

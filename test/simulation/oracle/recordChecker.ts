@@ -16,13 +16,15 @@ import { TAILS } from "../common/tailLog";
 interface SeenLock {
 	readonly jobId: string;
 	readonly at: number;
-	/** The turn that it opened first; landing again, it opens another, which is nobody's. */
+	/**
+	 * The turn that the lock first opened. If its write is applied again, it opens another turn, which no session owns.
+	 */
 	readonly turn?: number;
 	/** The profile whose deposits were written under it. */
 	session?: number;
 }
 
-/** How what a reader finds has changed. */
+/** A change of the data that a reader finds. */
 export interface Change {
 	readonly key: string;
 	readonly isNew: boolean;
@@ -40,9 +42,9 @@ interface Seen {
 	readonly operations: number;
 }
 
-/** A server without a beat for this many seconds has lost its presence key. */
+/** A server's heartbeat expires after this many seconds. */
 const SILENT_SECONDS = 10;
-/** What rule 3.2 gives the holder of an expired lock once the map is lost. */
+/** The time that rule 3.2 gives the holder of an expired lock after MemoryStore has lost its data. */
 const REAPPEAR_SECONDS = 5;
 /** How old the proof of such a silence may be when the call is sent that takes the lock, and a little for its read. */
 const PROOF_SECONDS = 3.5;
@@ -52,10 +54,10 @@ const TX_LOCK_SECONDS = 10;
 const MAX_IDS = 200;
 const NOTHING: ReadonlyArray<number> = [];
 
-/** What is stored under one key, and every rule that a change of it has to keep. */
+/** Tracks what is stored under one key, and checks every change of it. */
 export class RecordChecker {
 	public record?: StoredRecord;
-	/** What a reader makes of it; undefined where nothing is stored. */
+	/** The data that a reader finds. Undefined if nothing is stored. */
 	public view?: Holdings;
 	/** When its lock came onto the record. */
 	public takenAt = 0;
@@ -76,7 +78,7 @@ export class RecordChecker {
 	/** The token of the last lock that a replay has fenced. */
 	private fencedToken?: string;
 	private writer?: string;
-	/** By token: who has replaced the stamp of its release. */
+	/** By token: the server that has replaced its `ReleasedToken`. */
 	private readonly restampers = new Map<string, string | undefined>();
 	/** The other server's lock that the last write has taken away: what that server had not saved comes with it. */
 	public taken?: StoredLock;
@@ -194,7 +196,7 @@ export class RecordChecker {
 		};
 	}
 
-	/** I5, exactly once: what tells a flush and a trade that it was made before is kept. */
+	/** Checks that the record keeps the ids by which a flush or trade recognizes its own retry (I5). */
 	private judgeMeta(before: StoredRecord | undefined, { Meta }: StoredRecord): void {
 		const was = before?.Meta;
 		if ((Meta.FlushFloor ?? 0) < (was?.FlushFloor ?? 0)) this.broken("its FlushFloor fell");
@@ -299,7 +301,8 @@ export class RecordChecker {
 			}
 		}
 		if (taken === undefined || !this.oracle.speaks(writer)) return;
-		// A taker that goes by a proof knows of no release that was logged after its last read of the primary log.
+		// A server that takes a lock by proof knows of no release that was logged after its last read of the primary
+		// log.
 		const { world, givenUp } = this.oracle;
 		const sentAt = landingNow(world, this.key, writer)?.at ?? world.now();
 		const read = world.trace
@@ -332,7 +335,7 @@ export class RecordChecker {
 		});
 	}
 
-	/** What is stored only ever grows: a write goes on from what was stored before it, and takes nothing of it away. */
+	/** Checks that a write builds on what was stored before it, and removes none of that. */
 	private appended(what: string, before: ReadonlyArray<number>, after: ReadonlyArray<number>): ReadonlyArray<number> {
 		if (before === after) return NOTHING;
 		const count = before.size();
@@ -342,7 +345,7 @@ export class RecordChecker {
 		return after.filter((_, index) => index >= count);
 	}
 
-	/** I2, no steal from the living: a server that lives and beats keeps its locks. */
+	/** Checks that a running server with a heartbeat keeps its locks (I2). */
 	private judgeTake(last: StoredLock, version: StoredVersion): void {
 		const { oracle } = this;
 		if (last.Seq === FENCED_SEQ) return oracle.count("taken after its redo record");
@@ -381,7 +384,7 @@ export class RecordChecker {
 			latest = at;
 		}
 		if (silence > SILENT_SECONDS) {
-			// Rule 3.1: a server that reaches the data store withdraws its presence in time.
+			// Rule 3.1: a server that reaches the DataStore clears `Presence` in time.
 			const { flushes } = oracle.edits.trail;
 			const { ofStores, freezes } = new Incidents(holder, flushes);
 			const since = from - SILENT_SECONDS;
@@ -395,7 +398,7 @@ export class RecordChecker {
 				return oracle.count("taken from a living server that had been silent");
 			return this.broken(`${holder.name} was silent, and has not withdrawn its presence although it could`);
 		}
-		// By the seed only a stale lock goes by age, where its taker cannot tell presence.
+		// A server that cannot read heartbeats may take only an expired lock.
 		if (isStale && cannotTell(oracle.world, version.writer, holder.jobId)) {
 			return oracle.count("taken by age from a living server while presence failed");
 		}
@@ -483,7 +486,7 @@ function isPostedTo(before: StoredRecord, after: StoredRecord): boolean {
 	return inboxOf(before) !== inboxOf(after) && dataOf(before) === dataOf(after);
 }
 
-/** The beginning of a token, for people. */
+/** Shortens a token for a report. */
 export function short(token: string | undefined): string {
 	return token === undefined ? "nothing" : token.sub(1, 4);
 }

@@ -20,7 +20,7 @@ export class StoredJournals {
 	/** Who made each trade's journal, by its token. */
 	private readonly makers = new Map<string, TradeMaker>();
 
-	/** A marker changed. Returns the decision that it goes against, if it does. */
+	/** Call this when a marker changes. Returns the earlier decision that it contradicts, if any. */
 	public pushMarker(id: string, { deleted, packed }: StoredVersion): Outcome | undefined {
 		const outcome = deleted ? undefined : packed.value;
 		if (!isOutcome(outcome)) {
@@ -31,7 +31,7 @@ export class StoredJournals {
 		return this.decide(id, outcome);
 	}
 
-	/** A journal changed at the world's time `at`. Returns the decision that it goes against, if it does. */
+	/** Call this when a journal changes at the world's time `at`. Returns the decision that it contradicts, if any. */
 	public pushJournal(key: string, { deleted, packed, writer }: StoredVersion, at: number): Outcome | undefined {
 		if (deleted) {
 			this.journals.delete(key);
@@ -70,7 +70,7 @@ export class StoredJournals {
 		return { journals: this.journals.size(), markers: this.markers.size() };
 	}
 
-	/** What a reader makes of a record: a committed trade or transaction counts, any other leaves the data. */
+	/** Returns the data that a reader finds in a record. Only a committed trade or transaction changes it. */
 	public resolve(key: string, record: StoredRecord): Holdings {
 		const { Pending, Data, Meta } = record;
 		if (Pending !== undefined) {
@@ -81,14 +81,14 @@ export class StoredJournals {
 		return (entry?.Data ?? Data) as Holdings;
 	}
 
-	/** I8, evidence outlives intents: why a record cannot be resolved any more; undefined where it can. */
+	/** Returns why a record can no longer be resolved, or undefined if it can (I8). */
 	public lacksFor({ Pending, Meta }: StoredRecord): string | undefined {
 		const pointer = Meta.PendingTransaction;
 		if (pointer !== undefined && this.journalFor(pointer) === undefined)
 			return "it points at a journal that is gone";
 		if (Pending === undefined) return undefined;
 		const outcome = this.decided.get(Pending.Id);
-		// One that is gone counts as aborted, as whoever asks makes it again.
+		// A missing one counts as aborted, since the next reader recreates it that way.
 		if (outcome !== "committed" || this.markers.get(Pending.Id) === "committed") return undefined;
 		return "it waits for a marker that has committed and is gone";
 	}
