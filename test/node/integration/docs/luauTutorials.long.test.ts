@@ -59,7 +59,7 @@ test("the Luau game of docs/testing.md fails, and passes after the page's fix", 
 	const [coinsSpec, fixed, screenSpec] = luauOf(page);
 	const first = textOfProgram(growingPrograms("luau").at(-1)!);
 	writeGame(game, { "src/main.server.luau": first, "src/coins.spec.luau": coinsSpec! });
-	await expectKit(page, ["test", projectOf(game)], 1, 'got "Ann has 20 coins"');
+	await expectKit(page, ["test", projectOf(game)], 1, 'got "Ann has 30 coins"');
 	writeGame(game, {
 		"src/main.server.luau": fixed! + showingStep("luau"),
 		"src/screen.spec.luau": screenSpec!,
