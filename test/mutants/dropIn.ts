@@ -154,7 +154,7 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 	{
 		name: "one oversized value stops all saves",
 		rules: ["S34"],
-		scriptedOnly: "the search allows what the original does with data over 4 MB",
+		scriptedOnly: "only the differential game has that much data",
 		breaks: (load) =>
 			replace(classOf<SizeGuard>(load, "src/dropIn/sizeGuard", "SizeGuard"), "fit", () => (_guard, data) => data),
 	},

@@ -1,9 +1,9 @@
 import { KeyTraffic } from "../../src/session/keyTraffic";
 import { GenerationWriter } from "../../src/tails/generationWriter";
-import { Tails } from "../../src/tails/tails";
 import { StoredTails } from "../simulation/common/tailLog";
-import { Load, RuleMutant } from "./mutant";
+import { RuleMutant } from "./mutant";
 import { classOf, onTransforms, replace } from "./seam";
+import { tailsIn } from "./tails";
 
 /** Drops the largest tails of a spilled generation, until the rest takes 2,000 bytes and 500 for each player. */
 const leavesOut = onTransforms((transform, { key, platform }) => (value, info) => {
@@ -18,8 +18,6 @@ const leavesOut = onTransforms((transform, { key, platform }) => (value, info) =
 	}
 	return $tuple({ ...(wanted as StoredTails), T }, userIds, metadata);
 });
-
-const tailsIn = (load: Load) => classOf<Tails>(load, "src/tails/tails", "Tails");
 
 /** The rules for large logs. */
 export const room: ReadonlyArray<RuleMutant> = [

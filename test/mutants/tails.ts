@@ -66,7 +66,7 @@ function writesPrimary(change: (entry: Generation) => Generation): Break {
 	});
 }
 
-const tailsIn = (load: Load) => classOf<Tails>(load, "src/tails/tails", "Tails");
+export const tailsIn = (load: Load) => classOf<Tails>(load, "src/tails/tails", "Tails");
 const unsavedIn = (load: Load) => classOf<Unsaved>(load, "src/session/unsaved", "Unsaved");
 
 /** The rules of tails: what a server keeps in MemoryStore in case it crashes. Their numbers begin with a T. */

@@ -1,7 +1,7 @@
 import { transaction } from "../../../src";
 import { same } from "../assertions";
 import { Game, playWith, SETTLE_SECONDS } from "../game";
-import { textOf } from "../tails/plaza";
+import { filler } from "../tails/plaza";
 
 interface Data {
 	coins: number;
@@ -24,7 +24,7 @@ export = () => {
 				world.wait(SETTLE_SECONDS);
 				host.server.spawn(() => {
 					for (let second = 0; ; second++) {
-						if (second % 2 === 0) writer.set("sign", textOf(490_000, second));
+						if (second % 2 === 0) writer.set("sign", filler(490_000, second));
 						giver.increment("coins", -1);
 						taker.increment("coins", 1);
 						host.server.task.wait(1);

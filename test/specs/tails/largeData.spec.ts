@@ -4,7 +4,7 @@ import { DATA_BYTES } from "../../../src/backend/limits";
 import { TAILS_NAME } from "../../../src/tails/generation";
 import { failureOf, holds, must, same } from "../assertions";
 import { Game, playWith, SETTLE_SECONDS, STORE } from "../game";
-import { Api, APIS, Plaza, Seat, textOf } from "./plaza";
+import { Api, APIS, Plaza, Seat, filler } from "./plaza";
 
 const [ANN, BOB] = [1, 2];
 /** Long enough for a key's write quota to be free again. */
@@ -23,7 +23,7 @@ function rewriting(bytes: number, pauses: ReadonlyArray<number>, saves = false):
 	return (ann, world) =>
 		pauses.forEach((seconds, index) => {
 			world.wait(seconds);
-			ann.edit((data) => (data.sign = textOf(bytes, index + 1)));
+			ann.edit((data) => (data.sign = filler(bytes, index + 1)));
 			if (saves) ann.save();
 		});
 }
@@ -33,7 +33,7 @@ function giveAndClose(plaza: Plaza, { stored = 0, rejoins = 0, play }: Prelude):
 	const { world } = plaza.server;
 	let ann = plaza.join(ANN);
 	ann.edit((data) => data.pets.push("Rex"));
-	ann.edit((data) => (data.sign = textOf(stored, 0)));
+	ann.edit((data) => (data.sign = filler(stored, 0)));
 	for (const visit of $range(0, rejoins)) {
 		ann.leave();
 		world.wait(visit === 0 ? QUOTA_SECONDS : 2);
@@ -75,7 +75,7 @@ const PRELUDES: ReadonlyArray<readonly [string, Prelude]> = [
 			play: (ann, world) => {
 				rewriting(2_050_000, [5])(ann, world);
 				world.wait(8);
-				ann.edit((data) => (data.banner = textOf(2_050_000, 2)));
+				ann.edit((data) => (data.banner = filler(2_050_000, 2)));
 			},
 		},
 	],
@@ -109,7 +109,7 @@ export = () => {
 					world.wait(SETTLE_SECONDS);
 					// The first log of this size is written at once, and the next about 10 s later.
 					for (let second = 0; second < seconds + 2; second++) {
-						if (second % 2 === 0) ann.edit((data) => (data.sign = textOf(490_000, second)));
+						if (second % 2 === 0) ann.edit((data) => (data.sign = filler(490_000, second)));
 						giver.edit((data) => (data.coins -= 1));
 						taker.edit((data) => (data.coins += 1));
 						if (second === 3) taker.save();
@@ -156,7 +156,7 @@ export = () => {
 			const { profile } = host.join();
 			world.wait(SETTLE_SECONDS);
 			host.fault({ effect: "throttle" });
-			host.run(() => profile.set("sign", textOf(600_000, 1)).unwrap());
+			host.run(() => profile.set("sign", filler(600_000, 1)).unwrap());
 			failureOf(host.run(() => host.driver.close()));
 			host.server.shutdown();
 			const later = new Game(world, { driver: { defaults: { sign: "" } } }).attach();
@@ -168,7 +168,7 @@ export = () => {
 		inPlaza("driver", (plaza, world) => {
 			const seats = [ANN, BOB].map(plaza.join);
 			world.faults.add({ service: "DataStore", store: STORE, server: plaza.server, effect: "failBefore" });
-			for (const seat of seats) seat.edit((data) => (data.sign = textOf(DATA_BYTES / 2, 1)));
+			for (const seat of seats) seat.edit((data) => (data.sign = filler(DATA_BYTES / 2, 1)));
 			plaza.server.shutdown();
 			same(new Plaza(world, "driver").join(ANN).data().sign, "", "Ann's sign");
 		});

@@ -71,6 +71,6 @@ export class Plaza {
 }
 
 /** Returns `bytes` of text that shares nothing with that of the previous `version`. */
-export function textOf(bytes: number, version: number): string {
+export function filler(bytes: number, version: number): string {
 	return string.char(97 + (version % 26)).rep(bytes);
 }
