@@ -1,6 +1,6 @@
 import { DataDriver } from "@rbxts/baton";
 
-const playerData = new DataDriver({ name: "PlayerData", defaults: { coins: 0 } });
+const playerData = new DataDriver({ name: "PlayerData", defaults: { coins: 10 } });
 
 playerData.onReady.connect((player, profile) => {
 	profile.update((data) => ({ ...data, coins: data.coins + 10 }));
