@@ -2,8 +2,8 @@ import { SHUTDOWN_STATES } from "./islands/shutdownCode";
 import { REACHED } from "./judge/deadlines";
 
 /**
- * States that the search has to come by, in the names under which they are counted: what the protocols' rules are for. One
- * that a long search never reaches is a fault of the workload.
+ * The counter names of the rare states that the protocol rules exist for. If a long search never reaches one of them,
+ * the workload is at fault.
  */
 export const RARE_STATES: ReadonlyArray<string> = [
 	"two takers raced",

@@ -19,33 +19,34 @@ import { drawSwitches, makeFaultPlan, Mood, FaultPlan } from "./common/faultPlan
 import { Workload } from "./main/workload";
 import { drawWorld } from "./common/platforms";
 
-/** What a run came to. */
+/** The result of playing one seed. */
 export interface SeedReport {
 	readonly seed: number;
 	readonly mood: Mood;
-	/** Why it failed, with a timeline; undefined where every rule was kept. */
+	/** Why the seed failed, with a timeline. Undefined if no rule was broken. */
 	readonly failure?: string;
-	/** The rules that were broken, in order; none where the game itself failed. */
+	/** The rules that were broken, in order. Empty if the game itself failed. */
 	readonly violations: ReadonlyArray<Violation>;
-	/** What went wrong on purpose, in order. */
+	/** The injected faults and events, in order. */
 	readonly injections: ReadonlyArray<Injection>;
-	/** Virtual seconds that its servers ran, all together. */
+	/** The virtual seconds that all its servers ran, in total. */
 	readonly serverSeconds: number;
 	/** How many values were stored. */
 	readonly writes: number;
-	/** How often each fault hit, and how often each rare thing came about. Each game has its own rows. */
+	/** How often each fault hit and each rare state occurred. Each game has its own rows. */
 	readonly counts: ReadonlyArray<readonly [what: string, times: number]>;
-	/** Everything that crossed the cloud, as text. */
+	/** Returns the trace of all service calls as text. */
 	readonly trace: () => string;
 }
 
 /**
- * From this seed on every game is rich: it draws rates of its own for messages that are lost, doubled and late and for
- * writes that fail or lose their answers, clocks that drift, and no less than five users. Lower seeds play smaller games.
+ * From this seed on, the main game is *rich*: it has at least five users and drifting clocks, and draws its own rates
+ * of lost, duplicated and late messages, and of writes that fail or lose their response. Lower seeds play smaller
+ * games.
  */
 const FIRST_RICH = 1_000_000;
 
-/** The games that every so many seeds play after their main one. An everyday game takes about as long as that. */
+/** The games that follow the main one, each on one seed in `every`. `everyday` takes about as long as `main`. */
 const SIDE_GAMES = [
 	{ name: "impatient", every: 1, play: playImpatient },
 	{ name: "crash", every: 1, play: playCalmCrash },
@@ -59,13 +60,12 @@ const SIDE_GAMES = [
 	{ name: "load", every: 7, play: playLoadSeed, isSearchOnly: true },
 ];
 
-/** How a seed is to be played. */
 export interface SeedOptions {
-	/** What is left out of what goes wrong: names and sources of injections. */
+	/** The names and sources of the injections to skip. */
 	readonly spared?: ReadonlySet<string>;
 	/** The only game to play: `main`, or the name of a side game. */
 	readonly only?: string;
-	/** Leaves out the games that only the search plays, and not the specs. */
+	/** Skips the games that only the search plays, and the specs do not. */
 	readonly isSpec?: boolean;
 }
 
@@ -95,8 +95,8 @@ export function playSeed(seed: number, { spared = new Set(), only, isSpec = fals
 }
 
 /**
- * Plays a game drawn from `seed` (servers, users, what they do, what goes wrong), then lets everything work again, and
- * judges every change of the store and every answer on the way. The same seed plays the same rules.
+ * Plays the main game: draws its servers, users, actions and faults from `seed`, and then ends the faults. It checks
+ * every stored value and every result along the way. The same seed plays the same game.
  */
 function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 	const random = new SeededRandom(seed).fork("simulation");
@@ -134,7 +134,7 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 				lockTtlSeconds: soonStale ? 20 : 180,
 				lockSkewSeconds: soonStale ? 10 : 60,
 				flushSeconds: random.chance(0.5) ? 30 : random.integer(1, 20),
-				// From tails that mostly fit the primary log to ones that never do.
+				// The range goes from tails that mostly fit the primary log to tails that never do.
 				bulk: isBulky ? 500 * 24 ** tails.fraction() : undefined,
 				awaitsSweep: tails.chance(0.03),
 				lobbies,
@@ -165,7 +165,7 @@ function playMain(seed: number, spared: ReadonlySet<string>): SeedReport {
 	return { ...report, failure: failureText(`seed ${seed} (${mood})`, world, oracle, isOk ? undefined : cause) };
 }
 
-/** As {@link playSeed}; throws where a rule was broken, with the seed and a timeline. */
+/** Like {@link playSeed}, but throws with the seed and a timeline if a rule is broken. */
 export function runSeed(seed: number, only?: string): SeedReport {
 	const report = playSeed(seed, { only, isSpec: true });
 	if (report.failure !== undefined) {

@@ -1,8 +1,8 @@
-/** Below 2^32, so that every step stays exact. */
+/** Below 2^32, so that every step of the hash is exact in floating point. */
 const MODULUS = 4294967291;
 const CHUNK = 4000;
 
-/** A number for a text, as eight hexadecimal digits: the same text, the same number. */
+/** Returns a deterministic hash of a text, as eight hexadecimal digits. */
 export function hashOf(text: string): string {
 	let hash = 5381;
 	for (let from = 1; from <= text.size(); from += CHUNK) {

@@ -7,14 +7,14 @@ import { Drill, Stage } from "./stage";
 
 const GUILD = guildOf(1);
 
-/** Users 1 and 2 trade or transact on the holder. Does not yield. */
+/** Starts a trade or transaction between users 1 and 2 on the holder. Does not yield. */
 function begin(stage: Stage, isTrade: boolean): void {
 	const { holder } = stage;
 	const [a, b] = [stage.profileOf(holder, 1)!, stage.profileOf(holder, 2)!];
 	holder.server.spawn(() => (isTrade ? holder.commits.trade(a, b) : holder.commits.transact([a, b], 2, {})));
 }
 
-/** A commit's decision fails or gets no answer, and its players leave, or their server closes. */
+/** A commit's decision fails or gets no response, and then its players leave or their server shuts down. */
 function undecided(stage: Stage): void {
 	const { random, holder, other } = stage;
 	const isTrade = random.chance(0.5);
@@ -36,7 +36,7 @@ function undecided(stage: Stage): void {
 	stage.wait(0, 40);
 }
 
-/** A server stands still in the middle of a commit, which another one finishes for its players. Then it goes on. */
+/** A server freezes during a commit, which another server resolves for its players. Then the first one resumes. */
 function overruled(stage: Stage): void {
 	const { random, holder, other } = stage;
 	const isTrade = random.chance(0.7);
@@ -52,7 +52,7 @@ function overruled(stage: Stage): void {
 	stage.wait(0, 20);
 }
 
-/** A trade cannot write one of its records, and aborts. Its players go on playing while it clears up. */
+/** A trade cannot write one of its records, and aborts. Its players keep editing while it cleans up. */
 function aborted(stage: Stage): void {
 	const { world, random, holder } = stage;
 	const { server } = holder;
@@ -71,7 +71,7 @@ function aborted(stage: Stage): void {
 		stage.oracle.broken(keyOf(1), "an aborted trade has dropped later edits");
 }
 
-/** A commit's last write of one record gets no answer, and the server crashes before it knows more. */
+/** A commit's last write to one record gets no response, and the server crashes before it learns the outcome. */
 function unsettled(stage: Stage): void {
 	const { holder } = stage;
 	const { server } = holder;
@@ -93,7 +93,7 @@ function unsettled(stage: Stage): void {
 	server.crash();
 }
 
-/** A stuck commit gets a redo record. Then one more of its writes lands, and the server crashes. */
+/** A stuck commit gets a redo record. Then one more of its writes is applied, and the server crashes. */
 function resumed(stage: Stage): void {
 	const { world, random, holder } = stage;
 	const { server } = holder;
@@ -109,7 +109,7 @@ function resumed(stage: Stage): void {
 	server.crash();
 }
 
-/** Messages arrive while a slow commit holds everybody's changes back, and then the server crashes. */
+/** Messages arrive while a slow commit keeps all players' changes in the backlog, and then the server crashes. */
 function heldLetters(stage: Stage): void {
 	const { random, holder } = stage;
 	const { server } = holder;
@@ -122,7 +122,10 @@ function heldLetters(stage: Stage): void {
 	server.crash();
 }
 
-/** A server closes with a payment for a guild, whose transaction on another server is slow, and has to commit. */
+/**
+ * A server shuts down with an unsaved payment to a guild. It must not abort another server's slow transaction on that
+ * guild.
+ */
 function passerBy(stage: Stage): void {
 	const { world, random, holder, other, oracle } = stage;
 	const seconds = random.between(2, 6);

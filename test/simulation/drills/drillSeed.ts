@@ -13,7 +13,10 @@ import { SIZE, Stage } from "./stage";
 
 const DRILLS = [...LOCK_DRILLS, ...COMMIT_DRILLS];
 
-/** Combinations of faults that the main game draws too rarely, with the same checks. Seeds take the drills in turn. */
+/**
+ * Plays a combination of faults that the main game draws too rarely, with the same checks. Seeds take the drills in
+ * turn.
+ */
 export function playDrill(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("drill");
 	const { name, play, bulkyShare = 0, awaitsSweep } = DRILLS[seed % DRILLS.size()];

@@ -3,10 +3,16 @@ import { keyOf } from "../main/lobby";
 import { StoredTails, TAILS } from "../common/tailLog";
 import { Drill, Stage } from "./stage";
 
-/** A request, a second for the release, the logged release, the reply and a load; the first request may come before the subscription. */
+/**
+ * The time for a handoff by logged release: a request, a second for the release, the logged release, the reply and a
+ * load. The first request may arrive before the holder has subscribed.
+ */
 const LOGGED_HOP_SECONDS = 10;
 
-/** MemoryStore restarts, and a holder's heartbeats need longer than the others', but less than makes it seem dead. */
+/**
+ * MemoryStore loses its data. A holder's heartbeats resume later than the others', but too soon for it to count as
+ * crashed.
+ */
 function lostMap(stage: Stage): void {
 	const { world, random, holder, other } = stage;
 	stage.keepEarning(holder);
@@ -18,14 +24,14 @@ function lostMap(stage: Stage): void {
 	for (const user of [1, 2, 3]) world.after(random.between(0, 2), () => other.join(user));
 	const op = random.chance(0.6) ? "SetAsync" : undefined;
 	stage.fail(random.between(4.5, 6), { service: "MemoryStore", op, server: holder.server, effect: "failBefore" });
-	// A save wants a generation, also between two heartbeats.
+	// A save needs a log write first, even between two heartbeats.
 	stage.wait(0, 0.3);
 	const [saver] = holder.playersOf(4);
 	if (random.chance(0.6)) holder.server.spawn(() => [holder.earn(saver), holder.save(saver)]);
 	stage.wait(10, 20);
 }
 
-/** A holder loses MemoryStore for longer than its heartbeat lasts, and still saves. */
+/** A holder loses MemoryStore for longer than its heartbeat takes to expire, but can still save. */
 function cutOff(stage: Stage): void {
 	const { random, holder, other } = stage;
 	stage.keepEarning(holder);
@@ -42,7 +48,7 @@ function cutOff(stage: Stage): void {
 	stage.wait(10, 20);
 }
 
-/** Tools load records that are in play, and users go back and forth while old requests arrive again. */
+/** Tools load records that are in use, and users move between servers while old release requests are redelivered. */
 function echoes(stage: Stage): void {
 	const { world, random, holder, other } = stage;
 	world.faults.add({ service: "Messaging", op: "Deliver", effect: "duplicate", seconds: random.between(3, 15) });
@@ -57,7 +63,7 @@ function echoes(stage: Stage): void {
 	stage.wait(5, 15);
 }
 
-/** A holder cannot save, and gives its locks up through MemoryStore. The user goes back and forth, also to a third server. */
+/** A holder cannot save, so it uses logged releases. The user moves back and forth, and to a third server. */
 function loggedReleases(stage: Stage): void {
 	const { world, random, holder, other } = stage;
 	const { server } = holder;
@@ -81,7 +87,7 @@ function loggedReleases(stage: Stage): void {
 	stage.wait(1, 12);
 }
 
-/** A holder stands still until it seems dead, and goes on while the write that takes its lock is on its way. */
+/** A holder freezes until it seems to have crashed, and resumes while the write that takes its lock is in flight. */
 function returning(stage: Stage): void {
 	const { world, random, holder, other } = stage;
 	const { server } = holder;
@@ -97,14 +103,17 @@ function returning(stage: Stage): void {
 	const seconds = random.between(0, 15);
 	stage.fail(2, { service: "DataStore", store: WALLETS, server: other.server, effect: "delay", seconds });
 	stage.wait(0, 3);
-	// A renewal of the lock would void the proof.
+	// The holder's writes often fail, since renewing its lock would void the proof that it has stopped.
 	if (random.chance(0.6)) stage.fail(20, { service: "DataStore", store: WALLETS, server, effect: "failBefore" });
 	server.resume();
 	stage.wait(1, 20);
 	if (random.chance(0.5)) server.crash();
 }
 
-/** Writes of tails land late or twice, and then their server crashes. Its taker cannot reach the spill at first. */
+/**
+ * Log writes are applied late or twice, and then their server crashes. At first, the server that takes its locks cannot
+ * reach the spill.
+ */
 function lateTails(stage: Stage): void {
 	const { random, holder, other } = stage;
 	const { server } = holder;
@@ -122,7 +131,10 @@ function lateTails(stage: Stage): void {
 	stage.wait(10, 30);
 }
 
-/** A crashed server's players stay away. One is erased, and the sweep meets failing records, or lists that find nothing. */
+/**
+ * A crashed server's players do not return. One is erased, and either the sweep's record calls or its key listings
+ * fail.
+ */
 function sweep(stage: Stage): void {
 	const { world, random, holder, other } = stage;
 	const { server } = holder;

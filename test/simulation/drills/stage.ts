@@ -8,19 +8,19 @@ import { Holdings } from "../main/holdings";
 import { Game, Lobby } from "../main/lobby";
 
 export const SIZE: GameSize = { users: 4, servers: 2, guilds: 1, seconds: 60, pace: 1 };
-/** Servers trust each other's silence after 13 s of heartbeats. */
+/** A server trusts a missing heartbeat only after it has sent its own for 13 s. */
 const WARM_SECONDS = 14;
 
 export interface Drill {
 	readonly name: string;
-	/** Yields until it is played. */
+	/** Yields until the drill is over. */
 	readonly play: (stage: Stage) => void;
 	/** The share of its games whose tails are too large for MemoryStore. */
 	readonly bulkyShare?: number;
 	readonly awaitsSweep?: boolean;
 }
 
-/** Two servers, with all users on the first. Making one yields. */
+/** Two servers, with all users on the first. The constructor yields. */
 export class Stage {
 	public readonly world: World;
 	public readonly random: SeededRandom;
@@ -50,12 +50,12 @@ export class Stage {
 		return list[this.random.integer(0, list.size() - 1)];
 	}
 
-	/** Yields for a time between the two. */
+	/** Yields for a random time between `least` and `max` seconds. */
 	public wait(least: number, max: number): void {
 		this.world.wait(this.random.between(least, max));
 	}
 
-	/** Puts a fault in force for so many seconds from now. */
+	/** Injects a fault for the next `seconds`. */
 	public fail(seconds: number, fault: Fault): void {
 		this.world.faults.add({ ...fault, until: this.world.now() + seconds });
 	}
@@ -64,7 +64,7 @@ export class Stage {
 		this.world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
 	}
 
-	/** Does something again and again on a server, at most `pace` seconds apart. Does not yield. */
+	/** Repeats an action on a server until the drill is over, at most `pace` seconds apart. Does not yield. */
 	public keepDoing({ server }: Lobby, pace: number, act: () => void): void {
 		server.spawn(() => {
 			while (!this.isOver) {
@@ -74,7 +74,7 @@ export class Stage {
 		});
 	}
 
-	/** The server's players earn until the drill is over, and one saves with this chance each time. Does not yield. */
+	/** Keeps editing a server's players. In each round, one of them saves with `saveChance`. Does not yield. */
 	public keepEarning(lobby: Lobby, saveChance = 0): void {
 		this.keepDoing(lobby, 2, () => {
 			const players = lobby.server.players();
@@ -88,7 +88,7 @@ export class Stage {
 		return player && lobby.driver.profileOf(player);
 	}
 
-	/** The user joins here, and mostly leaves the other servers first. Does not yield. */
+	/** Joins the user to `to`, usually after leaving the other servers. Does not yield. */
 	public move(user: number, to: Lobby): void {
 		const leaves = this.random.chance(0.7);
 		for (const lobby of this.rules.lobbies) {

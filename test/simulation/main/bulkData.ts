@@ -7,7 +7,7 @@ interface Building {
 	readonly sign: string;
 }
 
-/** The bulk of a wallet: one value of each shape that patches treat differently. */
+/** The large part of a wallet: one value of each type that patches encode differently. */
 export interface BulkData {
 	readonly inventory: ReadonlyMap<string, string>;
 	readonly buildings: ReadonlyArray<Building>;
@@ -15,10 +15,10 @@ export interface BulkData {
 	readonly bytes: buffer;
 }
 
-/** Slots of the inventory, and the most buildings. */
+/** The number of inventory slots, which is also the maximum number of buildings. */
 const SLOTS = 6;
 
-/** The belongings after deposit `id`, which changes up to `bulk` bytes of them. */
+/** Returns a wallet's bulk data after deposit `id`, which changes up to `bulk` bytes of it. */
 export function changed(before: BulkData | undefined, id: number, bulk: number, random: SeededRandom): BulkData {
 	const filler = `${id},`.rep(math.ceil((bulk * random.fraction() ** 2) / 4));
 	if (before === undefined) {

@@ -13,23 +13,23 @@ import type { Lobby } from "./lobby";
 import { Operation } from "../oracle/commitChecker";
 import { drawTransactionBurst, maybeTrip } from "./transactionBurst";
 
-/** What a game's function throws, on purpose. */
+/** The error that a transaction's function throws on purpose. */
 const THROWN = "the game's function fails";
-/** What nothing may answer where nothing goes wrong, but because players come and go. */
+/** The errors that a commit may return even without faults, because players join and leave. */
 const EVEN_IN_CALM = ["busy", "released", "profile_closed", "lock_lost"];
 const PRODUCT = 1;
-/** How long a game waits for an unknown transaction to be settled. */
+/** How long the game waits for an undecided transaction to be settled. */
 const PATIENCE_SECONDS = 200;
 
-/** Whether the next load has to finish a trade of this profile. */
+/** Returns true if the next load has to finish a trade of this profile. */
 function isLeftToLoad(profile: Profile<Holdings>): boolean {
 	const { why } = coreOf(profile).state as { readonly why?: BatonError };
 	return why?.type === "unresolved_transaction";
 }
 
-/** The trades, transactions and purchases of one simulated server, and whether what they answer is true. */
+/** Makes the trades, transactions and purchases of one server, and checks that their results are true. */
 export class CommitActions {
-	/** Those that have not answered, on this server. */
+	/** This server's operations whose calls have not returned. */
 	public readonly open = new Set<Operation>();
 
 	private readonly spans = new Map<Operation, CommitSpan>();
@@ -37,7 +37,7 @@ export class CommitActions {
 
 	public constructor(private readonly lobby: Lobby) {}
 
-	/** Two users trade. Yields. */
+	/** Makes a trade between two users. Yields. */
 	public trade(a: Profile<Holdings>, b: Profile<Holdings>): void {
 		const { oracle, random } = this.lobby.rules;
 		const operation = this.begin("trade");
@@ -64,7 +64,7 @@ export class CommitActions {
 		this.tell("trade", operation, cause.type === "undecided" ? "unknown" : "failed", cause);
 	}
 
-	/** A trade whose end is not known is asked for again, under its id: once it has committed, it is not made again. Yields. */
+	/** Repeats an undecided trade with the same id. If it has committed, it must not be applied again. Yields. */
 	public tradeAgain(operation: Operation, a: Profile<Holdings>, b: Profile<Holdings>): void {
 		const { oracle } = this.lobby.rules;
 		this.open.add(operation);
@@ -81,7 +81,7 @@ export class CommitActions {
 			},
 			{ id: `T${operation.id}` },
 		);
-		// A repeat that is turned away says nothing of the commit that is still under way.
+		// A rejected repeat says nothing about the original commit, which may still be running.
 		if (isMade || answer.success) this.answered(operation, answer);
 		else this.open.delete(operation);
 		if (!answer.success || answer.value === "cancelled") return;
@@ -89,7 +89,10 @@ export class CommitActions {
 		oracle.operations.tell(operation, "committed");
 	}
 
-	/** A transaction over any profiles; the first `changes` of them get new data, and `getters` a letter each. Yields. */
+	/**
+	 * Runs a transaction that changes the first `changes` profiles, and sends a message to each of `getters`. It may
+	 * add a burst of other transactions, and a fault. Yields.
+	 */
 	public transact(
 		profiles: ReadonlyArray<Transactable<Holdings>>,
 		changes: number,
@@ -109,7 +112,7 @@ export class CommitActions {
 		this.transactOnce(profiles, changes, options, getters);
 	}
 
-	/** The same without followers or mishaps. Yields. */
+	/** Runs one transaction, without a burst or an added fault. Yields. */
 	public transactOnce(
 		profiles: ReadonlyArray<Transactable<Holdings>>,
 		changes: number,
@@ -119,7 +122,7 @@ export class CommitActions {
 		const { oracle, random } = this.lobby.rules;
 		const letters = new Array<number>();
 		let runs = 0;
-		/** The operations that its last run has seen before they were committed. */
+		/** The operations whose results the function's last run saw before they were committed. */
 		let staged = new Array<number>();
 		const operation = this.begin("transaction");
 		operation.name = options.id;
@@ -167,7 +170,7 @@ export class CommitActions {
 			return this.cancelled("transaction", operation);
 		}
 		if (answer.success) {
-			// Rule 6.8.
+			// Rule 6.8: a result that depends on an earlier member of a shared commit holds only if that commits.
 			const untrue = staged.find((id) => !oracle.operations.hasCommitted(oracle.operations.all[id - 1]));
 			if (untrue !== undefined)
 				oracle.broken(profiles[0].key, `operation ${operation.id} rests on ${untrue}, which is not committed`);
@@ -183,14 +186,14 @@ export class CommitActions {
 		);
 	}
 
-	/** A user buys something. Yields. */
+	/** Makes a purchase for a user. Yields. */
 	public buy(userId: number): void {
 		const operation = this.begin("purchase");
 		operation.keys = [`Player_${userId}`];
 		this.ask(operation);
 	}
 
-	/** Roblox asks whether the purchase is granted, as it does until it is. Yields. */
+	/** Calls `ProcessReceipt` for a purchase, as Roblox does until it is granted. Yields. */
 	public ask(operation: Operation): void {
 		const { oracle } = this.lobby.rules;
 		const [key] = operation.keys;
@@ -213,14 +216,14 @@ export class CommitActions {
 		oracle.operations.tell(operation, "committed");
 	}
 
-	/** The operations on a key whose outcome this server shows, while it does not know whether they are durable. */
+	/** Returns the operations on a key whose outcome is live on this server, but not known to be stored. */
 	public shownOn(key: string): ReadonlyArray<Operation> {
 		return [...this.spans].mapFiltered(([operation, { keys, to }]) =>
 			to === math.huge && keys.includes(key) ? operation : undefined,
 		);
 	}
 
-	/** The data without the numbers of those that no reader finds yet. */
+	/** Returns `data` without the ids of the operations that are live here, but have not committed yet. */
 	public withoutShown(key: string, data: Holdings): Holdings {
 		const early = this.shownOn(key).filter((each) => !this.lobby.rules.oracle.operations.hasCommitted(each));
 		return { ...data, operations: data.operations.filter((id) => !early.some((each) => each.id === id)) };
@@ -233,7 +236,7 @@ export class CommitActions {
 		return operation;
 	}
 
-	/** Its function is about to return an outcome for these keys. */
+	/** Call this when an operation's function is about to return an outcome for these keys. */
 	private shown(operation: Operation, keys = operation.keys, sends = false): void {
 		const { server, rules } = this.lobby;
 		server.world.trace.note(
@@ -251,7 +254,7 @@ export class CommitActions {
 		this.lobby.rules.oracle.edits.commits.answered(this.spans.get(operation), answer);
 	}
 
-	/** An unknown transaction's profiles take changes again once a retry has found out. */
+	/** Waits for a retry to settle an undecided transaction, so that its profiles accept edits. Counts the outcome. */
 	private awaitSettled(profiles: ReadonlyArray<Transactable<Holdings>>, operation: Operation): void {
 		const { oracle } = this.lobby.rules;
 		const isStuck = () =>
@@ -287,7 +290,7 @@ export class CommitActions {
 			`operation ${operation.id} (${what} of ${operation.keys.join(", ")}) ${told}${cause !== undefined ? `: ${cause}` : ""}`,
 		);
 		oracle.operations.tell(operation, told);
-		// A reader on a server that closes has it aborted.
+		// Even without faults, a reader on a closing server may abort the commit.
 		const isOthers = cause?.type === "aborted" && cause.cause === undefined;
 		if (cause !== undefined && !isOthers) this.lobby.expectCalm(operation.keys[0] ?? what, cause, EVEN_IN_CALM);
 	}

@@ -9,8 +9,8 @@ import { failureText } from "../oracle/failureText";
 import { drawWorld } from "../common/platforms";
 
 /**
- * One busy server crashes while its tails can be written, so that no loss is exempt. Saves may fail, and another
- * server may erase one of its records: neither may cost anybody more.
+ * Crashes a busy server while its log works, so that no exemption for a failing log applies. Saves may fail, and
+ * another server may erase one of its records. Neither may make any player lose more progress.
  */
 export function playCalmCrash(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("calm crash");
@@ -61,7 +61,7 @@ function play(world: World, rules: Game): void {
 	}
 	world.wait(seconds);
 	server.crash();
-	// Its heartbeat has expired by then, which spares the joins their polls.
+	// Wait until its heartbeat has expired, so that the joins need not poll for that.
 	world.wait(10);
 	for (let userId = 1; userId <= users; userId++) other.join(userId);
 	while (!other.unsettled().isEmpty()) world.wait(1);

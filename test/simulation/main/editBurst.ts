@@ -1,7 +1,7 @@
 import { SeededRandom } from "../../../kit/cloud/random";
 import { Game, Lobby } from "./lobby";
 
-/** All players of a server change their data again and again, and often it crashes then. Returns in how many seconds. */
+/** Starts a burst of edits by all players of a server, often ending in a crash. Returns its length in seconds. */
 export function editBurst(
 	{ isCalm, injections }: Game,
 	lobby: Lobby,
@@ -16,7 +16,7 @@ export function editBurst(
 	server.spawn(() => {
 		while (world.now() < endsAt && !isOver()) {
 			for (const player of server.players()) if (random.chance(0.7)) server.spawn(() => lobby.earn(player));
-			// One player's save or release must not get ahead of the others.
+			// Tests that one player's save or release is not stored before the other players' earlier edits.
 			const [first] = server.players();
 			if (first !== undefined && random.chance(0.1))
 				server.spawn(() => (random.chance(0.5) ? lobby.save(first) : lobby.leave(first)));

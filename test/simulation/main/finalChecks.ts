@@ -13,14 +13,14 @@ import { RecordChecker } from "../oracle/recordChecker";
 import { Workload } from "./workload";
 import { awaitRecovery, endFaults, RECOVERY_SECONDS } from "../common/recoveryBound";
 
-/** A server judges others' silence only after 13 s of beats. */
+/** A server trusts a missing heartbeat only after it has sent its own for 13 s. */
 const TRUST_SECONDS = 20;
-/** A load's last call is waited for so long; of a later answer nobody hears. */
+/** How long a load waits for its last call. Its server never learns of a later response. */
 const HEARD_SECONDS = 5;
 
 /**
- * Everything works again: every join that waits is answered, what is not stored lands, and every user can join anywhere,
- * sees all that was acknowledged, and leaves no lock behind.
+ * Ends all faults, and checks progress: every waiting join returns, all unsaved changes are stored, and every user can
+ * join any server, sees all acknowledged changes, and leaves no lock behind.
  */
 export function heal(world: World, rules: Game, workload: Workload, { users, guilds }: GameSize): void {
 	const { oracle, lobbies } = rules;
@@ -48,7 +48,7 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		oracle.checkers.every(({ record }) => isLeft(record, oracle)) &&
 		oracle.deposits.every((deposit, index) => isDone(deposit, index + 1, oracle));
 	awaitRecovery(world, isSettled);
-	// I13, bounded: every operation has answered.
+	// I13 with a time bound: every operation has returned.
 	for (const { server, commits } of alive) {
 		if (!server.alive) continue;
 		for (const { id, keys } of commits.open) {
@@ -56,7 +56,7 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		}
 	}
 	for (const checker of oracle.checkers) judgeLeft(world, oracle, checker);
-	// Every record may be free already, in the frame in which the last player leaves.
+	// Wait a moment, since all records may already be unlocked in the frame in which the last player leaves.
 	awaitRecovery(world, () => alive.every((lobby) => !lobby.server.alive || lobby.stillActive().isEmpty()), 1);
 	for (const lobby of alive) {
 		if (!lobby.server.alive) continue;
@@ -72,8 +72,9 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		visit(world, rules, userId, rules.random.chance(0.5) ? fresh : open[rules.random.integer(0, open.size() - 1)]);
 	}
 	for (let id = 1; id <= guilds; id++) visitGuild(world, rules, guildOf(id), fresh);
-	// I14, no residue, where nothing went wrong. A reader's marker may come when all is over, from a queue above all.
-	// A server that closes while the budgets are dry leaves markers that nothing points at.
+	// I14: a game without faults leaves no journals or markers. But a reader's marker may be written after its commit
+	// has ended, especially from a queue. And a server that closes with no request budget leaves markers that no record
+	// points to.
 	const wasDry =
 		world.trace.calls.some(({ failure = "" }) => failure.find("Throttled", 1, true)[0] !== undefined) ||
 		world.servers.some(
@@ -84,9 +85,9 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 		const lasting = (oracle.counts.get(MADE_ANEW) ?? 0) + oracle.letters.kept.countAborted();
 		return rules.isCalm && (journals > 0 || (!wasDry && markers > lasting));
 	};
-	// Queues that waited for a guild's lock to go by age, and a coordinator's next flush.
+	// Wait for lockless edits that were queued until a guild's lock expired, and for a coordinator's next flush.
 	awaitRecovery(world, () => isSettled() && !hasResidue());
-	// Whoever has met a payment whose server is gone sees to it.
+	// A server that finds a message from a stopped server's transaction has to resolve it.
 	awaitRecovery(world, () => !oracle.letters.hasBound());
 	oracle.letters.judgeEnd();
 	for (const checker of oracle.checkers) {
@@ -104,7 +105,7 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 	oracle.edits.finish();
 }
 
-/** Rule 6.9: a record knows the id of each transaction that has changed it, for as long as it has room. */
+/** Checks rule 6.9: a record lists the id of each transaction that has changed it, until that list is full. */
 function judgeNames(oracle: Oracle): void {
 	for (const operation of oracle.operations.all) {
 		const { name, keys, id } = operation;
@@ -117,11 +118,14 @@ function judgeNames(oracle: Oracle): void {
 	}
 }
 
-/** Nobody is anywhere any more: a living server keeps no lock that it was told of, only one whose acquire landed, or was answered, late. */
+/**
+ * Checks that no running server still holds a lock after all players have left. It may hold one that it does not know
+ * of, because the acquiring write was applied or acknowledged late.
+ */
 function judgeLeft(world: World, oracle: Oracle, { key, record, takenAt }: RecordChecker): void {
 	const lock = record?.Lock;
 	const holder = lock !== undefined ? oracle.serverOf(lock.JobId) : undefined;
-	// A redo record's prepare takes a lock, and leaves its token (rule E19).
+	// A redo record's prepare takes a lock, but keeps its token (rule E19).
 	if (lock === undefined || lock.Tx === true || lock.Seq === FENCED_SEQ || holder?.alive !== true) return;
 	const wasTold = world.trace.calls.some(({ key: called, server, at, appliedAt = 0, answeredAt = 0, outcome }) => {
 		const isTaking = called === key && server === holder.name && appliedAt === takenAt;
@@ -130,12 +134,12 @@ function judgeLeft(world: World, oracle: Oracle, { key, record, takenAt }: Recor
 	if (wasTold) oracle.broken(key, `${holder.name} keeps a lock that it has no profile for`);
 }
 
-/** Whether a deposit is stored, or its server is gone. */
+/** Returns true if a deposit is stored or was rejected, or if its server has stopped. */
 function isDone({ key, server, isRefused }: Deposit, id: number, oracle: Oracle): boolean {
 	return !server.alive || isRefused === true || oracle.checker(key).has(id);
 }
 
-/** Whether nothing of those who live is on the record. */
+/** Returns true if a record has no lock of a running server, and no unfinished commit. */
 function isLeft(record: StoredRecord | undefined, oracle: Oracle): boolean {
 	if (record === undefined) return true;
 	const { Lock, Pending, Meta } = record;
@@ -143,7 +147,7 @@ function isLeft(record: StoredRecord | undefined, oracle: Oracle): boolean {
 	return !isHeld && Pending === undefined && Meta.PendingTransaction === undefined;
 }
 
-/** The user joins, finds everything, and leaves the record free. */
+/** Checks that the user can join, finds all their data and purchases, and leaves the record unlocked. Yields. */
 function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLeft = 2): void {
 	const { oracle } = rules;
 	const key = keyOf(userId);
@@ -152,7 +156,7 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 	const holder = lock !== undefined ? oracle.serverOf(lock.JobId) : undefined;
 	const owner = rules.lobbies.find((each) => each.server === holder);
 	const speaks = lobby.handoff && owner?.handoff === true;
-	// The write with which a dead server withdrew its presence may land during the join.
+	// A stopped server's write that removes the lock's `Presence` flag may be applied during the join.
 	const isWithdrawn = (): boolean =>
 		checker.record?.Lock?.Token === lock?.Token && checker.record?.Lock?.Presence !== true;
 	const goesByAge = (): boolean =>
@@ -161,7 +165,7 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 	if (lock !== undefined)
 		oracle.count(holder?.alive === true ? "left locks of the living" : "left locks of the dead");
 	const started = world.now();
-	// What a dead server has sent may land while others wait, and its lock's age counts from its last write.
+	// A stopped server's writes may be applied during the wait, and its lock's age counts from its last write.
 	const since = (): number => (byAge ? math.max(started, checker.heldAt) : started);
 	let token: string | undefined;
 	lobby.join(userId);
@@ -190,7 +194,7 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 	awaitRecovery(world, () => isOver());
 	const left = checker.record?.Lock;
 	if (left !== undefined && left.Token !== token && triesLeft > 0) {
-		// An acquire of another load has landed late, and is cleared for whoever comes next.
+		// Another load's acquiring write was applied late. The next join has to clear that lock.
 		oracle.count("late acquire cleared for the next join");
 		return visit(world, rules, userId, lobby, triesLeft - 1);
 	}
@@ -198,7 +202,7 @@ function visit(world: World, rules: Game, userId: number, lobby: Lobby, triesLef
 	if (lobby.driver.get(key) !== undefined) oracle.broken(key, "a profile is left open after its player left");
 }
 
-/** Somebody pays into the guild, and nothing of others is left on it. */
+/** Checks that a payment into the guild is stored, and that no session lock is left on its record. Yields. */
 function visitGuild(world: World, rules: Game, key: string, lobby: Lobby, isFirst = true): void {
 	const { oracle } = rules;
 	const checker = oracle.checker(key);
@@ -222,10 +226,10 @@ function visitGuild(world: World, rules: Game, key: string, lobby: Lobby, isFirs
 	}
 	const left = checker.record?.Lock;
 	if (left === undefined) return;
-	// One that lands late is nobody's, and expires.
+	// A transaction's lock that was applied late has no owner, and expires.
 	if (left.Tx === true) return oracle.count("tx lock left until it expires");
 	if (isFirst) {
-		// An acquire of a session has landed late: for whoever comes next it goes by age.
+		// A session's acquiring write was applied late. The next payment has to wait until that lock expires.
 		oracle.count("late acquire of a guild went by age");
 		return visitGuild(world, rules, key, lobby, false);
 	}

@@ -1,17 +1,16 @@
 import { SeededRandom } from "../../../kit/cloud/random";
 
-/** How large a simulated game is. */
 export interface GameSize {
 	readonly users: number;
 	readonly servers: number;
 	readonly guilds: number;
-	/** Virtual seconds for which it is played before it heals. */
+	/** The virtual seconds of play before the faults end. */
 	readonly seconds: number;
-	/** Seconds at most between two things that happen. */
+	/** The longest interval between two events, in seconds. */
 	readonly pace: number;
 }
 
-/** Most games are small and cheap, a few are large or long; rich ones have more servers and users. */
+/** Draws a size. Most games are small and cheap, and a few are large or long. Rich ones have more servers and users. */
 export function drawSize(random: SeededRandom, isRich: boolean): GameSize {
 	if (isRich) return drawRichSize(random);
 	const roll = random.fraction();

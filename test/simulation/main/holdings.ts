@@ -1,33 +1,31 @@
 import { BulkData } from "./bulkData";
 
-/** The data of every record of the simulated game. Only deposits, operations and letters change them. */
+/** The data of every record in the main game. Only deposits, operations and messages change it. */
 export interface Holdings {
-	/** Numbers of the deposits made, in the order in which they were applied: updates of one record alone. */
+	/** The ids of its deposits, in the order in which they were applied. A deposit is an edit of a single record. */
 	readonly deposits: ReadonlyArray<number>;
-	/** Numbers of the trades and transactions that changed it, in the same way. */
+	/** The ids of the trades, transactions and purchases that have changed it, in order. */
 	readonly operations: ReadonlyArray<number>;
 	readonly coins: number;
-	/** Numbers of the deposits that made each item; an item is in one record at a time. */
+	/** Its items, each named by the id of the deposit that created it. An item is in one record at a time. */
 	readonly items: ReadonlyArray<number>;
-	/** Numbers of the messages that came, in order. */
+	/** The ids of the messages ("letters") that it has received, in order. */
 	readonly letters: ReadonlyArray<number>;
 	/** Only in games with bulky data. */
 	readonly belongings?: BulkData;
 }
 
-/** What a new user has. */
 export const NEW_WALLET: Holdings = { deposits: [], operations: [], coins: 100, items: [], letters: [] };
-/** What a new guild has. */
 export const NEW_GUILD: Holdings = { deposits: [], operations: [], coins: 0, items: [], letters: [] };
 
-/** What a deposit brings. */
+/** What a deposit adds. */
 export interface Gift {
 	readonly coins: number;
-	/** Whether it makes an item, of the deposit's number. */
+	/** True if it creates an item, which gets the deposit's id. */
 	readonly hasItem: boolean;
 }
 
-/** The holdings with one more deposit. Pure. */
+/** Returns the holdings with one more deposit. Pure. */
 export function deposited(data: Holdings, id: number, { coins, hasItem }: Gift): Holdings {
 	return {
 		...data,
@@ -37,7 +35,10 @@ export function deposited(data: Holdings, id: number, { coins, hasItem }: Gift):
 	};
 }
 
-/** All of several holdings after operation `id`: the first pays a coin to each other, and each hands its first item on. Pure. */
+/**
+ * Returns the participants' holdings after operation `id`: the first pays a coin to each of the others, and each passes
+ * its first item to the next. Pure.
+ */
 export function handedRound(all: ReadonlyArray<Holdings>, id: number): ReadonlyArray<Holdings> {
 	const others = all.size() - 1;
 	return all.map((data, index) => {

@@ -21,50 +21,50 @@ import { CommitActions } from "./commitActions";
 import { short } from "../oracle/recordChecker";
 import { requestsIn } from "../oracle/lockRequests";
 
-/** A load that may ask other servers for their lock. */
+/** A load that may ask another server to release its lock. */
 interface Load {
 	readonly key: string;
 	readonly from: number;
 	to?: number;
 }
 
-/** A profile object and what became of it. */
+/** A profile object and the state of its session. */
 interface Session {
 	readonly id: number;
 	readonly key: string;
 	readonly profile: Profile<Holdings>;
-	/** Of its lock, when it was last handed out. */
+	/** The token of its lock when a load or `reacquire` last returned the profile. */
 	token: string;
-	/** It is being taken back after a release: others may have had the record since. */
+	/** True while `reacquire` runs. Another server may have had the record since the release. */
 	isReturning?: boolean;
-	/** It went on for a player who is back. */
+	/** True if the session was resumed for a player who rejoined. */
 	wentOn?: boolean;
 }
 
-/** What the lobbies of one simulated world share. */
+/** The settings and state that all servers of one game share. */
 export interface Game {
 	readonly oracle: Oracle;
 	readonly random: SeededRandom;
 	readonly injections: Injections;
-	/** Nothing goes wrong here, so nothing may fail. */
+	/** True if no faults are injected, so that calls must not fail. */
 	readonly isCalm: boolean;
-	/** Clocks may drift here. */
+	/** True in the larger games, in which clocks may drift. */
 	readonly isRich: boolean;
-	/** Undefined leaves it to Baton. */
+	/** Undefined uses Baton's default. */
 	readonly autosaveSeconds?: number;
 	readonly lockWaitSeconds: number;
 	readonly lockTtlSeconds: number;
 	readonly lockSkewSeconds: number;
 	readonly flushSeconds: number;
-	/** The most bytes that a deposit changes of a wallet's belongings. Without it, wallets have none. */
+	/** The most bytes of a wallet's bulk data that one deposit changes. If undefined, wallets have no bulk data. */
 	readonly bulk?: number;
-	/** Whether the servers that have ended are left to the sweep, before any of their players returns. */
+	/** True if the final checks wait for a sweep of the stopped servers before any of their players rejoin. */
 	readonly awaitsSweep?: boolean;
-	/** Every server so far. */
+	/** Every server that has started so far. */
 	readonly lobbies: Array<Lobby>;
 }
 
-/** A game in which nothing is drawn and nothing goes wrong, with the settings that a driver has by itself. */
+/** The settings of a game without faults or random options: a driver's defaults, but with an autosave every 60 s. */
 export const CALM = {
 	isCalm: true,
 	isRich: false,
@@ -75,39 +75,39 @@ export const CALM = {
 	flushSeconds: 30,
 };
 
-/** How long what budgets that ran dry have held up may still be felt. */
+/** For how long an exhausted request budget may still delay calls. */
 const DRY_SECONDS = 60;
 /** Rule E13: how long a read waits while the request budget is low. */
 const HELD_BACK_SECONDS = 20;
 
-/** The record's key of a user. */
+/** Returns the key of a user's record. */
 export function keyOf(userId: number): string {
 	return `Player_${userId}`;
 }
 
-/** The user of a record's key. */
+/** Returns the user id in a record's key. */
 export function userOf(key: string): number {
 	return tonumber(key.match("%d+")[0])!;
 }
 
-/** The record's key of a guild. */
+/** Returns the key of a guild's record. */
 export function guildOf(id: number): string {
 	return `Guild_${id}`;
 }
 
-/** A server of the simulated game: what its players do, and whether what the driver tells them is true. */
+/** One server of the main game. It performs its players' actions, and checks that the driver's results are true. */
 export class Lobby {
 	public readonly server: Server;
 	public readonly driver: DataDriver<Holdings>;
-	/** The guilds' records, which all servers share; its sessions know nothing of handoff. */
+	/** The driver of the guilds' records, which all servers share. It has `handoff: false`. */
 	public readonly guilds: DataDriver<Holdings>;
 	public readonly commits: CommitActions;
 	public readonly lockless: LocklessActions;
 	public readonly messages: MessageActions;
-	/** What a letter is here. An older build does not know it. */
+	/** The message that this game sends. Undefined on a server that plays an older build. */
 	public readonly letter?: Message<number>;
 	public readonly guildLetter?: Message<number>;
-	/** It is about to close or has closed. */
+	/** True if the server is about to shut down, or has shut down. */
 	public closing = false;
 	public readonly loads = new Array<Load>();
 	private readonly sessions = new Map<Profile<Holdings>, Session>();
@@ -120,9 +120,9 @@ export class Lobby {
 	public constructor(
 		public readonly rules: Game,
 		options: ServerOptions,
-		/** Whether it takes part in lock handoff; an older build does not. */
+		/** Whether it takes part in lock handoff. A server that plays an older build does not. */
 		public readonly handoff: boolean,
-		/** False runs its wallets with `tails: false`. */
+		/** False gives the wallets' driver `tails: false`. */
 		private readonly hasTails = true,
 	) {
 		const { oracle } = rules;
@@ -175,13 +175,12 @@ export class Lobby {
 		this.letter = letter;
 	}
 
-	/** A user comes in. */
 	public join(userId: number): void {
 		const from = this.now();
-		// PlayerAdded fires within, so the load is entered first.
+		// `server.join` fires PlayerAdded before it returns, so record the load first.
 		const load: Load = { key: keyOf(userId), from };
 		this.loads.push(load);
-		// Where the user is here already, that player is on the way out, and nothing more comes of it.
+		// If the user is already here, the old `Player` is about to leave, so its join counts as finished.
 		for (const player of this.playersOf(userId)) this.joinOf(player).to ??= from;
 		this.entering = load;
 		const player = this.server.join(userId);
@@ -189,7 +188,7 @@ export class Lobby {
 		this.joins.set(player, load);
 	}
 
-	/** The player objects of a user, oldest first. */
+	/** Returns a user's `Player` objects, oldest first. */
 	public playersOf(userId: number): Array<Player> {
 		return this.server.players().filter((player) => player.UserId === userId);
 	}
@@ -199,13 +198,13 @@ export class Lobby {
 		this.server.leave(player);
 	}
 
-	/** The player's profile takes a deposit, if it is there. */
+	/** Makes a deposit into the player's profile, if it is loaded. */
 	public earn(player: Player): void {
 		const profile = this.driver.profileOf(player);
 		if (profile !== undefined) this.deposit(profile);
 	}
 
-	/** The game saves now. */
+	/** Saves the player's profile, if it is loaded, and checks the result. Yields. */
 	public save(player: Player): void {
 		const profile = this.driver.profileOf(player);
 		if (profile === undefined) return;
@@ -215,7 +214,10 @@ export class Lobby {
 		else this.expectCalm(profile.key, answer.error, ["released"]);
 	}
 
-	/** Released ahead of a teleport; `arrive` is called if it may go, else, or if it fails, the profile is taken back. */
+	/**
+	 * Releases a profile for a teleport, and then calls `arrive`. If the release fails or `arrive` is undefined, it
+	 * reacquires the profile instead. Yields.
+	 */
 	public teleport(player: Player, arrive: (() => void) | undefined): void {
 		const profile = this.driver.profileOf(player);
 		if (profile === undefined) return;
@@ -234,19 +236,19 @@ export class Lobby {
 		session.isReturning = false;
 		if (!back.success) {
 			this.rules.oracle.count(`reacquire: ${back.error.type}`);
-			// Rule 4.3.
+			// Rule 4.3: a released profile can be reacquired unless another session has had its record.
 			if (back.error.type === "lock_lost" && this.rules.oracle.checker(profile.key).isLast(token))
 				this.broken(profile.key, "a profile cannot be taken back, and nobody has had its record");
 			return;
 		}
 		this.rules.oracle.count("reacquired");
 		session.token = tokenOf(profile);
-		// Somebody may have released it again meanwhile, and waits for a trade.
+		// It may have been released again meanwhile, and that release may be waiting for a trade.
 		if (!profile.active && !isHeld(coreOf(profile).state))
 			this.broken(profile.key, "a profile that was taken back is not active");
 	}
 
-	/** Reads without a lock. */
+	/** Reads a user's record without a lock, and checks the result. Yields. */
 	public peek(userId: number): void {
 		const key = keyOf(userId);
 		const { oracle } = this.rules;
@@ -254,13 +256,16 @@ export class Lobby {
 		const answer = this.driver.peek(key);
 		if (!answer.success) return this.expectCalmRead(key, answer.error, ["invalid_record"]);
 		const found = answer.value;
-		// It shows the tail too: updates of a session, on top of what is stored.
+		// A peek includes the holder's tail, so it may show unsaved deposits on top of the stored ones.
 		const unsaved = new Set(found?.deposits.filter((id) => oracle.deposits[id - 1]?.key === key) ?? []);
 		if (found !== undefined) oracle.expectRead(key, found, since, unsaved, `a peek on ${this.server.name}`);
 		else oracle.expectAcknowledged(key, [], since, `a peek on ${this.server.name}`);
 	}
 
-	/** The game's own load, with nobody in it; held for a while. */
+	/**
+	 * Loads a key without a player, and holds it for `holdSeconds`. With `heeds`, it releases the key when another
+	 * server asks for it. Yields.
+	 */
 	public loadByHand(key: string, waitForLock: boolean, holdSeconds: number, heeds: boolean): void {
 		const since = this.now();
 		const load: Load = { key, from: since };
@@ -287,12 +292,12 @@ export class Lobby {
 		this.releaseByHand(profile);
 	}
 
-	/** Lets go of all that was loaded by hand. */
+	/** Releases all profiles of {@link loadByHand}. */
 	public releaseManual(): void {
 		for (const profile of this.manual) this.server.spawn(() => this.releaseByHand(profile));
 	}
 
-	/** The profiles of the players here. */
+	/** Returns the profiles of this server's players. */
 	public openProfiles(): Array<Profile<Holdings>> {
 		const profiles = new Array<Profile<Holdings>>();
 		for (const player of this.server.players()) {
@@ -302,17 +307,17 @@ export class Lobby {
 		return profiles;
 	}
 
-	/** The keys of the profiles that still take changes. */
+	/** Returns the keys of the profiles that still accept edits. */
 	public stillActive(): Array<string> {
 		return this.sessionList.filter(({ profile }) => profile.active).map(({ key }) => key);
 	}
 
-	/** Players whose load has not ended. */
+	/** Returns the players whose load has not finished. */
 	public unsettled(): Array<Player> {
 		return this.server.players().filter((player) => this.joinOf(player).to === undefined);
 	}
 
-	/** Rule 2.4: a load for nobody asks for no lock. */
+	/** Checks rule 2.4: a load without a player or `waitForLock` does not ask the holder to release its lock. */
 	private judgeSilent(key: string, since: number): void {
 		const { name, world } = this.server;
 		const isWaiting = this.loads.some((load) => load.key === key && (load.to ?? math.huge) >= since - DRY_SECONDS);
@@ -341,13 +346,14 @@ export class Lobby {
 			this.broken(load.key, "a join was refused for a lock of its own server");
 		}
 		const open = this.driver.get(load.key);
-		// `get` also returns an inactive profile whose release waits for a stuck commit. A rejoin cannot resume that one.
+		// `get` also returns an inactive profile whose release waits for a stuck commit. A rejoin cannot resume that
+		// one.
 		if (cause.type === "already_loaded" && open?.active === true && open.player?.UserId === player.UserId) {
 			this.broken(load.key, "a join was refused for the profile of its own user");
 		}
 	}
 
-	/** A join has ended; somebody else may have taken the lock that it waited for. */
+	/** Marks a join as finished, and counts it if another server has meanwhile taken the lock that it waited for. */
 	private noteRace(load: Load): void {
 		load.to = this.now();
 		const { oracle } = this.rules;
@@ -361,20 +367,20 @@ export class Lobby {
 		const checker = oracle.checker(key);
 		const before = this.sessions.get(profile);
 		const isHeld = checker.isHeldBy(tokenOf(profile));
-		// A profile that goes on for a player who is back is handed out even where the store did not answer.
+		// A player who rejoins gets their resumed profile even if the DataStore has not responded.
 		if (isHeld || before === undefined) {
 			oracle.expectAcknowledged(key, deposits, since, who);
 			oracle.edits.loaded({ server: this.server, key, ids: deposits, since });
 		} else {
 			oracle.count("went on unanswered");
-			// Rule T4a.5.
+			// Rule T4a.5: after a logged release, a profile is adopted only if the DataStore responds.
 			if (
 				oracle.givenUp.isReleaseLogged(this.server.jobId, key, before.token) &&
 				checker.seenAt(tokenOf(profile)) === undefined
 			)
 				this.broken(key, "a profile whose lock was given up goes on without an answer of the store");
 		}
-		// A purchase that has waited for the load is shown already.
+		// A purchase that was waiting for the load is already in `profile.data`.
 		if (isHeld && before === undefined) oracle.expectSame(key, this.commits.withoutShown(key, profile.data), who);
 		checker.view?.deposits.forEach((id, index) => {
 			if (isHeld && deposits[index] !== id) this.broken(key, `${who} does not see deposit ${id}`);
@@ -403,15 +409,15 @@ export class Lobby {
 		const token = tokenOf(profile);
 		const record = this.rules.oracle.checker(key).record;
 		this.server.world.trace.note(this.server.name, `${key} lost under ${short(token)}: ${cause.type}`);
-		// The same token under another turn is a late landing of its acquire: somebody had the record in between.
-		// A redo record's prepare takes a lock, and leaves its token (rule E19).
+		// The same token in another turn is an acquiring write that was applied late, after another session had the
+		// record. A redo record's prepare takes a lock, but keeps its token (rule E19).
 		const lock = record?.Lock?.Seq !== FENCED_SEQ ? record?.Lock : undefined;
 		if (lock !== undefined && coreOf(profile).writes.sequence.holdsLock(lock))
 			this.broken(key, "a profile whose lock is on the record was told it is lost");
 		if (record?.Lock === undefined && record?.Meta.ReleasedToken === token) {
 			this.broken(key, "a profile was told that its lock is lost, and nobody had the record since");
 		}
-		// Not by `profile.data`: edits on top of a commit have left those with it.
+		// Do not use `profile.data` here: edits that depend on a commit are dropped from it with that commit.
 		const { oracle } = this.rules;
 		const isStored = oracle.deposits.every(
 			(each, index) => each.session !== session.id || oracle.checker(key).has(index + 1),
@@ -428,13 +434,13 @@ export class Lobby {
 		}
 	}
 
-	/** A release says that all is stored, but for a profile whose trade or transaction is for the next load to finish. */
+	/** A release confirms that all edits are stored, unless the next load has to finish a commit of the profile. */
 	private released(profile: Profile<Holdings>): void {
 		if (isUnsettled(profile)) return;
 		this.acknowledge(profile, profile.data.deposits, "a release");
 	}
 
-	/** A session ends only for a reason. */
+	/** Checks that the reason for a session's end is true. */
 	private judgeEnd(player: Player, reason: SessionEndReason): void {
 		const { key } = this.joinOf(player);
 		const { oracle } = this.rules;
@@ -445,7 +451,7 @@ export class Lobby {
 		if (reason === "handed_over" || reason === "maintenance") {
 			const profile = this.profiles.get(player);
 			const token = profile && tokenOf(profile);
-			// Rule 4.5.
+			// Rule 4.5: a request ends only the session whose token it names.
 			const askers = requestsIn(oracle.world).filter((each) => each.key === key && each.token === token);
 			if (
 				!oracle.boxedTokens.has(token ?? "") &&
@@ -476,7 +482,7 @@ export class Lobby {
 			this.broken(profile.key, `an update that ran was refused: ${answer.error.type}`);
 	}
 
-	/** Shows a deposit to the judge, and lets it change a wallet's belongings too. */
+	/** Reports a deposit to the judge. Returns `data`, with a change to its bulk data if the game has any. */
 	private played(key: string, id: number, data: Holdings): Holdings {
 		const { oracle, random, bulk, autosaveSeconds } = this.rules;
 		const hasTails = this.hasTails && this.handoff && isWallet(key);
@@ -497,23 +503,23 @@ export class Lobby {
 		this.rules.oracle.acknowledge(profile.key, deposits, `${who} on ${this.server.name}`);
 	}
 
-	/** Where nothing goes wrong, nothing fails. */
+	/** Checks that a call in a game without faults fails only with an `allowed` error, or for lack of budget. */
 	public expectCalm(key: string, cause: BatonError, allowed: ReadonlyArray<string>): void {
-		// The services go before the server does.
+		// During a shutdown, the services close before the server ends.
 		const isClosing = this.closing && cause.kind === "closing";
 		if (!this.rules.isCalm || isClosing || allowed.includes(cause.type)) return;
-		// Another server has the record with all that was played. The one that gave it up cannot know that.
+		// After a logged release, another server has the record with all its edits, but this server cannot know that.
 		if (cause.type === "unknown_outcome" && this.rules.oracle.givenUp.hasAny(key)) return;
 		if (!this.isDry()) this.broken(key, `a call failed in calm: ${cause}`);
 	}
 
-	/** The same for a read, which gives way to all other calls. */
+	/** Like {@link expectCalm}, for a read, which waits while the request budget is low. */
 	public expectCalmRead(key: string, cause: BatonError, allowed: ReadonlyArray<string>): void {
 		if (this.rules.isCalm && this.hasGivenWay(cause)) this.rules.oracle.edits.allow(EXEMPTIONS.lowBudget);
 		else this.expectCalm(key, cause, allowed);
 	}
 
-	/** Whether a read was held back while this server found itself short of requests, in each second of its wait. */
+	/** Returns true if a read was held back, and this server's request budget was low in each second of its wait. */
 	private hasGivenWay({ message }: BatonError): boolean {
 		if (message.find("was held back", 1, true)[0] === undefined) return false;
 		for (const back of $range(1, HELD_BACK_SECONDS - 1))
@@ -521,7 +527,10 @@ export class Lobby {
 		return true;
 	}
 
-	/** Whether budgets ran dry lately, here or elsewhere: calls wait for long then, or are dropped, also in calm. */
+	/**
+	 * Returns true if any server's request budget has recently run out. Calls are then delayed or dropped, even in a
+	 * game without faults.
+	 */
 	private isDry(): boolean {
 		const { calls, events } = this.server.world.trace;
 		const since = this.now() - DRY_SECONDS;
@@ -540,7 +549,7 @@ export class Lobby {
 	private joinOf(player: Player): Load {
 		let load = this.joins.get(player);
 		if (load === undefined) {
-			// Only while PlayerAdded fires.
+			// This happens only during PlayerAdded, before `join` has the player.
 			load = this.entering ?? { key: keyOf(player.UserId), from: this.now() };
 			this.joins.set(player, load);
 		}
@@ -556,14 +565,14 @@ export class Lobby {
 	}
 }
 
-/** Whether a trade or transaction of the profile is for the next load, or a retry, to finish. */
+/** Returns true if the next load or a retry has to finish a trade or transaction of the profile. */
 export function isUnsettled(profile: Profile<Holdings>): boolean {
 	const { state } = coreOf(profile);
 	if (state.kind === "unsure" || state.kind === "barred") return true;
 	return (state.kind === "leaving" || state.kind === "free") && state.why !== undefined;
 }
 
-/** The token of a profile's lock. */
+/** Returns the token of a profile's lock. */
 export function tokenOf(profile: Profile<Holdings>): string {
 	return coreOf(profile).writes.sequence.token();
 }

@@ -2,26 +2,26 @@ import { LocklessProfile } from "../../../src/lockless/locklessProfile";
 import { deposited, Gift, Holdings } from "./holdings";
 import type { Lobby } from "./lobby";
 
-/** One opening of a lockless profile. */
+/** A lockless profile, from when it is opened until it is closed. */
 interface Opening {
 	readonly session: number;
 	readonly profile: LocklessProfile<Holdings>;
-	/** The deposits that it took. */
+	/** The ids of the deposits that were made on it, including rejected ones. */
 	readonly taken: Set<number>;
 }
 
-/** What flushing answers even where nothing goes wrong. */
+/** The errors that a lockless profile may return even without faults. */
 const EVEN_IN_CALM = ["profile_closed", "lockless_locked", "busy", "already_loaded", "undecided"];
 
-/** The guilds on one simulated server: their queued updates, and whether what is told of them is true. */
+/** Edits, saves and reads the guilds' lockless profiles on one server, and checks that the results are true. */
 export class LocklessActions {
 	private readonly openings = new Map<LocklessProfile<Holdings>, Opening>();
-	/** By key: the profile that everybody here uses until it is closed. */
+	/** The profile of each key, which this server uses until it is closed. */
 	private readonly open = new Map<string, LocklessProfile<Holdings>>();
 
 	public constructor(private readonly lobby: Lobby) {}
 
-	/** The guild's lockless profile, unless the key is loaded under a session lock here. */
+	/** Returns the guild's lockless profile, or undefined if it cannot be opened, as when it has a session here. */
 	public profile(key: string): LocklessProfile<Holdings> | undefined {
 		const before = this.open.get(key);
 		if (before?.active === true) return before;
@@ -34,7 +34,7 @@ export class LocklessActions {
 		return profile;
 	}
 
-	/** Somebody pays into the guild. */
+	/** Makes a deposit into the guild. */
 	public pay(key: string): void {
 		const profile = this.profile(key);
 		const opening = profile !== undefined ? this.openings.get(profile) : undefined;
@@ -58,7 +58,7 @@ export class LocklessActions {
 		this.lobby.expectCalm(key, answer.error, EVEN_IN_CALM);
 	}
 
-	/** What is queued is to be stored now. Yields. */
+	/** Flushes the guild's queued edits, and closes its profile if `closes` is true. Yields. */
 	public save(key: string, closes: boolean): void {
 		const profile = this.profile(key);
 		const opening = profile !== undefined ? this.openings.get(profile) : undefined;
@@ -83,7 +83,7 @@ export class LocklessActions {
 		const since = oracle.world.now();
 		const answer = profile.fetch();
 		if (answer.success) {
-			// During a commit of this server it gives that outcome, which rests on an earlier read.
+			// During a commit of this server, `fetch` returns its outcome, which is based on an earlier read.
 			const { commits } = this.lobby;
 			const readAt = commits.shownOn(key).reduce((first, { startedAt }) => math.min(first, startedAt), since);
 			oracle.expectRead(
@@ -110,7 +110,7 @@ export class LocklessActions {
 		}
 	}
 
-	/** What an opening has accepted. */
+	/** Returns the ids of the deposits that the profile has accepted. */
 	private askedOf({ taken }: Opening): ReadonlyArray<number> {
 		const { deposits } = this.lobby.rules.oracle;
 		return [...taken].filter((id) => deposits[id - 1].isRefused !== true);

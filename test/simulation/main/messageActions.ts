@@ -5,31 +5,31 @@ import { Holdings } from "./holdings";
 import type { Letter } from "../oracle/messageChecker";
 import type { Lobby } from "./lobby";
 
-/** What sending answers even where nothing goes wrong. */
+/** The errors that a send may return even without faults. */
 const EVEN_IN_CALM = ["profile_closed", "inbox_full"];
 
-/** Defines the message that a letter is, as every server of the game does. */
+/** Defines the game's one message, called a letter, on a driver. */
 export function letterOf(driver: DataDriver<Holdings>): Message<number> {
 	return driver.message("letter", (data, id: number) => ({ ...data, letters: [...data.letters, id] }));
 }
 
-/** The letters that one simulated server sends, and whether what it is told of them is true. */
+/** Sends one server's messages, and checks that the results are true. */
 export class MessageActions {
 	public constructor(private readonly lobby: Lobby) {}
 
-	/** The message that reaches a key. */
+	/** Returns the message of the driver that stores this key. */
 	public messageTo(key: string): Message<number> {
 		const { letter, guildLetter } = this.lobby;
 		return isWallet(key) ? letter! : guildLetter!;
 	}
 
-	/** Sends a letter once. Yields. */
+	/** Sends a new message without an id. Yields. */
 	public send(key: string, waitSeconds: number): void {
 		const { server, rules } = this.lobby;
 		this.post(rules.oracle.letters.begin({ key, server, isPlain: true }), waitSeconds);
 	}
 
-	/** Sends a letter that other servers may send as well, and that counts once all the same. Yields. */
+	/** Sends a message with an id. Other servers may send it too, but it must be applied only once. Yields. */
 	public sendAgain(letter: Letter): void {
 		this.post(letter, 0);
 	}
@@ -44,7 +44,7 @@ export class MessageActions {
 		oracle.count(`letter ${cause.type}`);
 		this.lobby.expectCalm(key, cause, EVEN_IN_CALM);
 		const isKnown = isPlain && cause.type !== "unknown_outcome";
-		// Another server may have sent the same one.
+		// A message with an id never counts as failed, since another server may have sent it too.
 		if (isKnown) oracle.letters.tell(letter, "failed");
 		else if (letter.told !== "sent") oracle.letters.tell(letter, "unknown");
 	}

@@ -8,7 +8,7 @@ import { Holdings } from "./holdings";
 
 type Party = Transactable<Holdings>;
 
-/** A transaction that follows another one to the same guilds. */
+/** A transaction that follows another one on the same guilds. */
 export interface Follower {
 	readonly afterSeconds: number;
 	readonly profiles: ReadonlyArray<Party>;
@@ -16,8 +16,8 @@ export interface Follower {
 }
 
 /**
- * Now and then more transactions want the guilds of one that begins, so that they queue and share commits: with a user
- * each or without, most of them with the same options, half of them with ids, which begin with `name`.
+ * Sometimes returns more transactions on the guilds of `leader`, so that they queue and share commits. Most of them
+ * include one user and have the leader's options. Half of them have ids, which begin with `name`.
  */
 export function drawTransactionBurst(
 	random: SeededRandom,
@@ -42,7 +42,7 @@ export function drawTransactionBurst(
 	return followers;
 }
 
-/** Now and then the record of one user of a burst takes no writes, or takes them late, for longer than a commit tries. */
+/** Sometimes makes the writes of one user in a burst fail or apply late, for longer than a commit retries. */
 export function maybeTrip(
 	random: SeededRandom,
 	injections: Injections,

@@ -17,26 +17,26 @@ import { JOURNALS } from "../common/faultPlan";
 const orders: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
 const services: ReadonlyArray<ServiceName | undefined> = ["DataStore", "Messaging", "MemoryStore", undefined];
 const HOUR = 3600;
-/** Longer than a trade tries to store its decision. */
+/** Longer than a trade retries the write of its decision. */
 const UNDECIDED_SECONDS = 35;
-/** Where the tempers of what happens to servers begin, after those of what players do. */
+/** The index in `tempers` of the first server event. The players' actions come before it. */
 const FIRST_OF_SERVERS = 24;
 
-/** Something that happens, and how often against the others. */
+/** An action or event, with its relative frequency. */
 type Chance = readonly [weight: number, happen: () => void];
 
-/** What the players and the servers of a simulated world do. */
+/** Draws and performs the player actions and server events of the main game. */
 export class Workload {
 	private readonly random: SeededRandom;
-	/** How many servers run without handoff, as an older build does. */
+	/** The share of servers that run without handoff, as an older build does. */
 	private readonly olderShare: number;
-	/** How many run with `tails: false`. */
+	/** The share of servers that run with `tails: false`. */
 	private readonly taillessShare: number;
-	/** By how much this seed prefers each thing that can happen: some are left out, some crowd out the rest. */
+	/** This seed's multiplier for the weight of each action and event, so that some never occur and some dominate. */
 	private readonly tempers = new Array<number>();
-	/** How many trades and transactions something happens to. */
+	/** The share of trades and transactions that a crash, partition, freeze or shutdown interrupts. */
 	private readonly ambushShare: number;
-	/** Whether trades are recovered elsewhere while they are being made. */
+	/** True if another server may recover a trade while it is still running. */
 	private readonly overtakes: boolean;
 	private events = 0;
 	private isOver = false;
@@ -51,7 +51,7 @@ export class Workload {
 		this.overtakes = this.random.fork("overtakes").chance(0.3);
 		this.olderShare = this.random.chance(0.3) ? 0.4 : 0;
 		this.taillessShare = rules.bulk !== undefined && this.random.chance(0.2) ? 0.5 : 0;
-		// The first is for joins, without which nothing else can happen.
+		// Index 1 is for joins. They keep their weight, since nothing else can happen without them.
 		this.tempers.push(1, 1);
 		for (let index = 2; index < FIRST_OF_SERVERS + 10; index++) {
 			const roll = this.random.fraction();
@@ -59,12 +59,12 @@ export class Workload {
 		}
 	}
 
-	/** Servers that still take players. */
+	/** Returns the servers that still accept players. */
 	public open(): Array<Lobby> {
 		return this.rules.lobbies.filter((lobby) => lobby.server.alive && !lobby.closing);
 	}
 
-	/** One more server, with a clock of its own. */
+	/** Starts a server, whose clock may be wrong. */
 	public startLobby(handoff = this.rules.isCalm || !this.random.chance(this.olderShare)): Lobby {
 		const ahead = this.random.between(-HOUR, HOUR);
 		const skew =
@@ -76,7 +76,7 @@ export class Workload {
 		return lobby;
 	}
 
-	/** Its clock goes wrong by up to an hour in the course of the game. */
+	/** Sometimes makes a server's clock drift, by up to an hour over the whole game. */
 	private maybeDrift({ server }: Lobby): void {
 		const random = this.random.fork(`drift of ${server.name}`);
 		if (!this.rules.isRich || !random.chance(0.3)) return;
@@ -85,7 +85,7 @@ export class Workload {
 			server.driftClock(rate);
 	}
 
-	/** Yields for the time in which all of it goes on. */
+	/** Plays random actions and events. Yields for the length of the game. */
 	public play(): void {
 		const { world, random } = this;
 		const { seconds, pace, servers } = this.size;
@@ -105,7 +105,10 @@ export class Workload {
 		this.isOver = true;
 	}
 
-	/** Users gather on one server for a burst. Often this yields until it is over, so that no save cuts their tails short. */
+	/**
+	 * Moves users to one server for a burst of edits. Often yields until the burst is over, so that no other action's
+	 * save shortens their tails.
+	 */
 	private gather(random: SeededRandom): void {
 		const lobby = this.anyOpen();
 		for (let count = random.integer(1, 6); count > 0; count--) {
@@ -184,7 +187,7 @@ export class Workload {
 		const lobby = this.anyOpen();
 		const { server } = lobby;
 		const rough = this.rules.isCalm ? 0 : 1;
-		// Each with a stream of its own, so that one that is left out shifts nothing else.
+		// Each event has its own random stream, so that skipping one does not change the others.
 		this.events += 1;
 		const random = this.random.fork(`event ${this.events}`);
 		const event = (what: string, happen: () => void) => (): void => {
@@ -207,7 +210,7 @@ export class Workload {
 		];
 	}
 
-	/** Two users of a server trade. */
+	/** Starts a trade between two users of a server. */
 	private trade(lobby: Lobby): void {
 		const profiles = this.shuffled(lobby.openProfiles());
 		if (profiles.size() < 2) return;
@@ -220,8 +223,8 @@ export class Workload {
 	}
 
 	/**
-	 * A trade's decision gets no answer, and the game asks again afterwards. Yields meanwhile, since a trade with edits on
-	 * top never answers `undecided`. False if nothing happens.
+	 * Sometimes starts a trade whose decision is not acknowledged, and repeats it afterwards. Yields meanwhile, since a
+	 * trade with dependent edits never returns `undecided`. Returns false if it did nothing.
 	 */
 	private maybeLeaveUndecided({ server, commits }: Lobby, [a, b]: ReadonlyArray<Profile<Holdings>>): boolean {
 		const { rules, world } = this;
@@ -233,7 +236,7 @@ export class Workload {
 		server.spawn(() => commits.trade(a, b));
 		world.wait(UNDECIDED_SECONDS);
 		fault.remove();
-		// The first round brings both users back.
+		// The first round only brings both users back to one server.
 		for (let round = 0; round < 2 && !this.open().isEmpty(); round++) {
 			this.tradeAgain();
 			world.wait(5);
@@ -241,7 +244,7 @@ export class Workload {
 		return true;
 	}
 
-	/** Users and guilds of a server, up to five in all. */
+	/** Starts a transaction between up to five users and guilds of a server. */
 	private transact(lobby: Lobby): void {
 		const { random } = this;
 		const wallets = this.shuffled(lobby.openProfiles());
@@ -263,7 +266,8 @@ export class Workload {
 		const config = random.chance(0.6)
 			? {}
 			: {
-					// A lease that ends before its transaction's own calls do is a fault, which a calm game lacks.
+					// A lease that expires during its transaction's own calls is a fault, so calm games get at least
+					// 5 s.
 					lockTtlSeconds: math.max(random.integer(1, 20), this.rules.isCalm ? 5 : 1),
 					ttlSeconds: random.integer(1, 90),
 					retryAttempts: random.integer(1, 5),
@@ -285,7 +289,10 @@ export class Workload {
 		);
 	}
 
-	/** While a commit begins, the first three of these users click ten times a second, and one may save or leave. */
+	/**
+	 * Sometimes makes the first three of these users edit ten times a second as a commit begins. One may then save or
+	 * leave.
+	 */
 	private maybeClick(lobby: Lobby, profiles: ReadonlyArray<Profile<Holdings>>): void {
 		this.events += 1;
 		const random = this.random.fork(`event ${this.events}`);
@@ -306,7 +313,7 @@ export class Workload {
 		}
 	}
 
-	/** A server sends a few letters to somebody, wherever that one is. */
+	/** Sends a few messages to a random user or guild, wherever it is loaded. */
 	private write({ server, messages }: Lobby): void {
 		const { random } = this;
 		const key = this.anyGetter();
@@ -314,7 +321,7 @@ export class Workload {
 		for (let count = random.integer(1, 3); count > 0; count--) server.spawn(() => messages.send(key, waitSeconds));
 	}
 
-	/** Several servers send the same letter, which is to count once. */
+	/** Sends the same message from several servers. It must be applied only once. */
 	private writeOnce(): void {
 		const { random, world } = this;
 		const senders = this.shuffled(this.open().filter((each) => each.letter !== undefined));
@@ -327,7 +334,10 @@ export class Workload {
 		}
 	}
 
-	/** Something happens to the server in the middle of what it begins now, and those users join others. False if nothing does. */
+	/**
+	 * Sometimes crashes, partitions, freezes or shuts down a server during the commit that it begins now, and makes
+	 * these users join other servers. Returns false if it did nothing.
+	 */
 	private maybeAmbush(lobby: Lobby, profiles: ReadonlyArray<Profile<Holdings>>): boolean {
 		this.events += 1;
 		const random = this.random.fork(`event ${this.events}`);
@@ -347,7 +357,7 @@ export class Workload {
 		if (!rules.injections.happens(`ambush: ${what}`, `${what} of ${server.name} in the middle of an operation`))
 			return false;
 		world.after(random.between(0, 2), () => {
-			// Nothing goes wrong any more once the world is healed.
+			// Inject no fault after the faults have ended.
 			if (!this.isOver) happen();
 		});
 		for (const { key } of profiles) {
@@ -363,7 +373,7 @@ export class Workload {
 		return true;
 	}
 
-	/** Of a trade that begins now, the writes of one record do not get through, or only late: one side's, or the journal's. */
+	/** Sometimes fails or delays the writes of the trade that begins now, to one participant or to the journal. */
 	private maybeHoldBack({ server }: Lobby, pair: ReadonlyArray<Profile<Holdings>>): void {
 		const random = this.random.fork(`event ${this.events}`).fork("held back");
 		if (!random.chance(0.5)) return;
@@ -386,8 +396,9 @@ export class Workload {
 	}
 
 	/**
-	 * Of a trade that begins now, one side's user goes to another server, while this one beats no more and the other side's
-	 * writes take long: it is recovered there, from a coordinator that lives, before its second prepare comes.
+	 * Sometimes makes another server recover the trade that begins now, while its coordinator is still running and
+	 * before its second prepare arrives. One user joins that server, while this one's heartbeats fail and its writes to
+	 * the other user's record are slow.
 	 */
 	private maybeOvertake(lobby: Lobby, [moving, staying]: ReadonlyArray<Profile<Holdings>>): void {
 		const random = this.random.fork(`event ${this.events}`).fork("overtaken");
@@ -425,7 +436,7 @@ export class Workload {
 		this.world.after(seconds, () => server.heal(service));
 	}
 
-	/** A trade of which it is not known how it ended is asked for again, wherever both users are; they are brought together. */
+	/** Repeats an undecided trade on a server that has both users. If there is none, moves them to one server. */
 	private tradeAgain(): void {
 		const open = this.rules.oracle.operations.all.filter(
 			({ kind, told }) => kind === "trade" && told === "unknown",
@@ -447,12 +458,12 @@ export class Workload {
 		}
 	}
 
-	/** Whether a trade waits to be asked for again. */
+	/** Returns true if an undecided trade is waiting to be repeated. */
 	private hasUnknownTrade(): boolean {
 		return this.rules.oracle.operations.all.some(({ kind, told }) => kind === "trade" && told === "unknown");
 	}
 
-	/** Roblox asks again for a purchase, granted or not, on the server where the user is. */
+	/** Repeats the receipt of a purchase on its user's server, as Roblox may even after it is granted. */
 	private askAgain(): void {
 		const bought = this.rules.oracle.operations.all.filter(({ kind }) => kind === "purchase");
 		const open = bought.filter(({ told }) => told === undefined);
@@ -465,7 +476,7 @@ export class Workload {
 		}
 	}
 
-	/** The user joins here and leaves wherever else they were: before, at once, later, or not at all. */
+	/** Joins the user to `to`. They leave their other servers before that, right after, later, or never. */
 	private hop(to: Lobby, userId: number): void {
 		const { random } = this;
 		const others = this.open().filter((each) => each !== to && each.playersOf(userId).size() > 0);
@@ -488,7 +499,7 @@ export class Workload {
 		from.server.spawn(() => from.teleport(player, goes ? arrive : undefined));
 	}
 
-	/** A user joins; nobody does any more once the world is healed, for nobody would leave again. */
+	/** Joins a user, unless the workload is over, since that user would then never leave. */
 	public arrive(to: Lobby, userId: number): void {
 		if (!this.isOver && to.server.alive && !to.closing) to.join(userId);
 	}

@@ -1,6 +1,6 @@
 import { SeededRandom } from "../../../kit/cloud/random";
 
-/** Draws the middle of everything, whoever draws and however often: where the order of calls is all that differs. */
+/** Always draws the middle of the range, so that runs differ only in the order of their calls. */
 export class EvenRandom extends SeededRandom {
 	public override fraction(): number {
 		return 0.5;

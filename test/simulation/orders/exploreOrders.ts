@@ -2,30 +2,30 @@ import { Order, orderText } from "./order";
 import { OrderReport, playOrder } from "./playOrder";
 import { SmallCase } from "./smallCases";
 
-/** How far the orders of a case are followed. */
+/** Limits which orders of a case are played. */
 export interface OrderBound {
-	/** How many decisions of one order may differ from what comes by itself. */
+	/** How many decisions of one order may differ from the default. */
 	readonly depth: number;
-	/** Plays only the orders whose first such decision has this number, `part` of `parts` going around; default all. */
+	/** Splits the work: plays only orders whose first changed decision is `part` modulo `parts`. Default: all. */
 	readonly part?: number;
 	readonly parts?: number;
 }
 
-/** What the orders of a case came to. */
+/** The result of exploring a case. */
 export interface Explored {
-	/** How many were played, each once. */
+	/** How many orders were played, each once. */
 	readonly orders: number;
-	/** The most decisions in one of them. */
+	/** The most decisions in one order. */
 	readonly decisions: number;
-	/** How many orders with one more differing decision begin within these: what the depth leaves out. */
+	/** How many orders with one more changed decision were skipped because of `depth`. */
 	readonly beyond: number;
-	/** The first that broke a rule; nothing was played after it. */
+	/** The first order that broke a rule. No more were played after it. */
 	readonly failed?: { readonly order: string; readonly failure: string };
 }
 
 /**
- * Plays a small case from scratch in every order that differs in at most so many decisions from the plain one: depth
- * first, each once. Ends at the first that breaks a rule.
+ * Plays a small case from the start in every order that differs from the default in at most `depth` decisions, depth
+ * first and each once. Stops at the first order that breaks a rule.
  */
 export function exploreOrders(
 	small: SmallCase,

@@ -1,10 +1,10 @@
 /**
- * In which order the moments of a small case come: at each decision but those named, the first of what could come next;
- * at those, another one of them, counted from 0.
+ * The order of events in a small case. It maps the number of a decision to the option chosen there, counted from 0. All
+ * other decisions take the first option.
  */
 export type Order = ReadonlyMap<number, number>;
 
-/** An order as text, `12=1,30=2`: at decision 12 the second of what could come, at decision 30 the third. Pure. */
+/** Returns an order as text. `12=1,30=2` means the second option at decision 12, and the third at decision 30. Pure. */
 export function orderText(order: Order): string {
 	const parts = new Array<readonly [number, number]>();
 	for (const [decision, choice] of order) parts.push([decision, choice]);
@@ -12,7 +12,7 @@ export function orderText(order: Order): string {
 	return parts.isEmpty() ? "plain" : parts.map(([decision, choice]) => `${decision}=${choice}`).join(",");
 }
 
-/** The order that a text names. Pure; throws where it names none. */
+/** Parses the text of an order. Throws if it is invalid. Pure. */
 export function parseOrder(text: string): Order {
 	const order = new Map<number, number>();
 	if (text === "plain") return order;

@@ -4,34 +4,37 @@ import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { Order } from "./order";
 
-/** A moment that could come next. */
+/** A *moment*, which is one stage of a call, that the gate has not yet let run. */
 interface Held {
 	readonly call: MomentCall;
 	readonly stage: DelayStage;
 	readonly action: () => void;
 }
 
-/** Seconds from one moment to the next. */
+/** The interval between two decisions. */
 const TICK_SECONDS = 0.02;
-/** How long a moment that is put off waits by itself: by then it was given up, and a silent server's lock is taken. */
+/** How long a moment is delayed. By then its call has timed out, and a silent server's lock is taken. */
 const PUT_OFF_SECONDS = 35;
 
-/** Something else that can happen than the next moment. */
+/** An option other than running a moment: a delay or a crash. */
 interface Mishap {
 	readonly text: string;
 	readonly happen: () => void;
 }
 
 /**
- * Lets moments of data stores, messages and presence come one by one in a given order. At each decision there is a list
- * of what could come next: the held moments (first those of the server that moved last, so that by itself a server goes
- * on until it has nothing to do; of a server, the oldest first), then that the first of them is put off, then the crash
- * of each server, once in all, with what it has sent landing at once or put off. A moment that is put off comes 35 s
- * later by itself, or earlier where it is chosen. Whatever else there is (beats, timers, autosaves) goes on in virtual
- * time.
+ * Runs the stages (*moments*) of DataStore calls, message deliveries and MemoryStore reads one at a time, in a given
+ * order. Each decision has these options:
+ *
+ * 1. Run a held moment. Those of the server that ran last come first, so that by default a server continues until it
+ *    has nothing to do. Within a server, the oldest comes first.
+ * 2. Delay the first of those moments by 35 s. A later decision may still choose it earlier.
+ * 3. Crash a server, at most once in a run. The calls that it has sent are either applied at once or delayed.
+ *
+ * Everything else, such as heartbeats, timers and autosaves, continues in virtual time.
  */
 export class OrderGate implements MomentGate {
-	/** How many there were to choose from at each decision so far. */
+	/** The number of options at each decision so far. */
 	public readonly options = new Array<number>();
 	private held = new Array<Held>();
 	private readonly putOff = new Set<Held>();
@@ -43,7 +46,7 @@ export class OrderGate implements MomentGate {
 	public constructor(
 		private readonly world: World,
 		private readonly order: Order,
-		/** Something was put off, or a server has crashed: calls may fail from now on. */
+		/** Called when a moment is delayed or a server crashes, after which calls may fail. */
 		private readonly onRough: () => void,
 	) {}
 
@@ -54,12 +57,12 @@ export class OrderGate implements MomentGate {
 		return true;
 	};
 
-	/** Whether no moment is held. */
+	/** Returns true if no moment is held. */
 	public isIdle(): boolean {
 		return this.held.isEmpty();
 	}
 
-	/** Decides nothing any more: what is held comes in its plain order, all else after its latency. */
+	/** Stops deciding. Held moments run in their default order, and later ones after their normal latency. */
 	public open(): void {
 		this.isOpen = true;
 		this.inOrder().forEach(({ action }, index) => this.world.after((index + 1) * TICK_SECONDS, action));
@@ -111,7 +114,7 @@ export class OrderGate implements MomentGate {
 		for (const server of this.world.servers) {
 			if (!server.alive) continue;
 			mishaps.push({ text: `${server.name} crashes`, happen: () => this.crash(server) });
-			// What has not arrived needs its server.
+			// Only a call that has already reached the service can be applied after its server's crash.
 			const sent = moments.filter(({ call, stage }) => call.server === server.name && stage === "apply");
 			if (sent.isEmpty()) continue;
 			const happen = (): void => {
@@ -136,7 +139,7 @@ export class OrderGate implements MomentGate {
 		server.crash();
 	}
 
-	/** What is held, in the order in which it comes by itself. */
+	/** Returns the held moments in their default order. */
 	private inOrder(): ReadonlyArray<Held> {
 		const rank = (each: Held): number => (this.putOff.has(each) ? 2 : each.call.server === this.lastServer ? 0 : 1);
 		return [0, 1, 2].reduce<Array<Held>>(
@@ -154,7 +157,7 @@ function describe({ call, stage }: Held): string {
 	return `${call.server} ${stage} ${call.op} ${call.key ?? call.store ?? ""}`;
 }
 
-/** Whether an order decides when the moments of a call come. */
+/** Returns true if the gate controls the moments of this call. */
 function isOrdered({ service, op }: MomentCall): boolean {
 	if (service === "DataStore") return true;
 	return service === "Messaging" ? op === "Deliver" : service === "MemoryStore" && op === "GetAsync";

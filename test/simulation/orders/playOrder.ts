@@ -10,23 +10,23 @@ import { SmallCase } from "./smallCases";
 import { failureText } from "../oracle/failureText";
 import { Workload } from "../main/workload";
 
-/** What one order came to. */
+/** The result of playing one order. */
 export interface OrderReport {
-	/** How many there were to choose from at each decision. */
+	/** The number of options at each decision. */
 	readonly options: ReadonlyArray<number>;
-	/** Why it failed, with a timeline; undefined where every rule was kept. */
+	/** Why the order failed, with a timeline. Undefined if no rule was broken. */
 	readonly failure?: string;
 	readonly violations: ReadonlyArray<Violation>;
-	/** Everything that crossed the cloud, as text. */
+	/** Returns the trace of all service calls as text. */
 	readonly trace: () => string;
 }
 
-/** How long a case may take to answer everything: longer than a join's wait and a write that hangs. */
+/** The time for all calls of a case to return. It is longer than a join's wait and a write that hangs. */
 const CASE_SECONDS = 90;
 
 /**
- * Plays a small case in an order, then lets everything work again, and judges every change of the store and every answer
- * by the rules of the random search. The same order plays the same calls.
+ * Plays a small case in one order, and then ends the faults. It checks every stored value and every result by the rules
+ * of the random search. The same order makes the same calls.
  */
 export function playOrder(small: SmallCase, order: Order): OrderReport {
 	const world = new World({ seed: 1, profile: "fast" });
@@ -49,7 +49,7 @@ export function playOrder(small: SmallCase, order: Order): OrderReport {
 		world.run(() => {
 			const workload = new Workload(world, rules, size);
 			const [first, second] = [workload.startLobby(true), workload.startLobby(true)];
-			// Both trust their own beats by then.
+			// After this wait, both servers have sent heartbeats for long enough to trust a missing one.
 			world.wait(20);
 			small.prepare(first, second);
 			world.moments.gate = gate;

@@ -1,16 +1,16 @@
 import { guildOf, Lobby } from "../main/lobby";
 
-/** Starts what a server does, which yields; the case goes on until it has answered or the server is gone. */
+/** Starts an action that yields on a server. The case runs until it has returned or that server has stopped. */
 export type Begin = (lobby: Lobby, action: () => void) => void;
 
-/** A game of two servers, so small that its orders can be counted. */
+/** A game of two servers that is small enough to enumerate the orders of its calls. */
 export interface SmallCase {
 	readonly name: string;
 	readonly users: number;
 	readonly guilds: number;
-	/** What stands when it begins. Yields. */
+	/** Sets up the initial state. Yields. */
 	readonly prepare: (first: Lobby, second: Lobby) => void;
-	/** What is played in every order. May not yield. */
+	/** Starts the actions whose calls are reordered. Must not yield. */
 	readonly play: (first: Lobby, second: Lobby, begin: Begin) => void;
 }
 
@@ -24,7 +24,7 @@ function earn(lobby: Lobby): void {
 	for (const player of lobby.server.players()) lobby.server.run(() => lobby.earn(player));
 }
 
-/** A user with something unsaved is on the first server. */
+/** Puts one user with unsaved changes on the first server. */
 function oneUser(first: Lobby): void {
 	arrive(first, 1);
 	earn(first);
@@ -33,7 +33,7 @@ function oneUser(first: Lobby): void {
 /** The small cases that are played in every order up to a bound. */
 export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 	{
-		// One trade, one join: the first trader is asked for by another server.
+		// A trade, during which the first trader joins another server.
 		name: "trade",
 		users: 2,
 		guilds: 0,
@@ -49,7 +49,7 @@ export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 		},
 	},
 	{
-		// Both traders and a bystander play on during a trade. The bystander saves, and a trader changes servers.
+		// Both traders and a bystander edit during a trade. The bystander saves, and a trader changes servers.
 		name: "edits",
 		users: 3,
 		guilds: 0,
@@ -67,7 +67,7 @@ export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 		},
 	},
 	{
-		// One transaction of a user and a guild, one read of the guild elsewhere.
+		// A transaction between a user and a guild, while another server reads the guild.
 		name: "transaction",
 		users: 1,
 		guilds: 1,
@@ -85,7 +85,7 @@ export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 		},
 	},
 	{
-		// The same, and the guild is paid into and saved elsewhere.
+		// The same transaction, while another server edits and saves the guild.
 		name: "flush",
 		users: 1,
 		guilds: 1,
@@ -100,7 +100,7 @@ export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 		},
 	},
 	{
-		// A player leaves for another server and is there at once.
+		// A player leaves, and joins another server at once.
 		name: "leave",
 		users: 1,
 		guilds: 0,
@@ -112,7 +112,7 @@ export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 		},
 	},
 	{
-		// A player is on another server while the first one still saves, and is handed over.
+		// A player joins another server while the first one is still saving, which causes a handoff.
 		name: "handoff",
 		users: 1,
 		guilds: 0,
@@ -124,7 +124,7 @@ export const SMALL_CASES: ReadonlyArray<SmallCase> = [
 		},
 	},
 	{
-		// A player leaves, and comes back while another server has already let them in.
+		// A player leaves, joins another server, and rejoins the first one at once.
 		name: "rejoin",
 		users: 1,
 		guilds: 0,
