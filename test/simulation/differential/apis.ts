@@ -3,11 +3,11 @@ import { ProfileStoreModule, StoreProfile } from "../../../src/dropIn/storeTypes
 import { STORE } from "../fleet/games";
 
 export interface Data {
-	/** How often each entry was made. */
+	/** How many times each entry was applied. */
 	log: Map<string, number>;
-	/** What has been bought or built, each for the entry `id`. */
+	/** Unusual or large values, each with the id of the entry that added it. */
 	things: Map<string, { readonly id: string; readonly value: unknown }>;
-	/** What a listener rebuilds for each save. */
+	/** An array that a listener rebuilds for each save. */
 	list?: Array<number>;
 }
 
@@ -15,7 +15,7 @@ export function enter(data: Data, name: string): void {
 	data.log.set(name, (data.log.get(name) ?? 0) + 1);
 }
 
-/** The entries of a profile, each as often as it was made. */
+/** Returns the ids of a profile's entries, each as many times as it was applied. */
 export function idsOf(data: Partial<Data> | undefined): Array<string> {
 	const ids = new Array<string>();
 	data?.log?.forEach((times, id) => {
@@ -27,7 +27,7 @@ export function idsOf(data: Partial<Data> | undefined): Array<string> {
 	return ids;
 }
 
-/** The entry that a message of either library makes. */
+/** Returns the id of the entry that a message of either library adds. */
 export function idOfMessage({ id, Type }: { readonly id?: string; readonly Type?: string }): string | undefined {
 	return id ?? Type;
 }
@@ -38,21 +38,21 @@ export interface Handle {
 	readonly loadCount: number;
 	readonly tags: ReadonlyMap<string, unknown>;
 	readonly leave: () => void;
-	/** `listener` runs before the last save, or before each. */
+	/** `onEnd` listens for the end of the session, and `onSave` runs its listener before each save. */
 	readonly onEnd: (listener: () => void) => void;
 	readonly onSave?: (listener: () => void) => void;
-	/** Confirms the purchase `id` in one of the ways of the library's users. Returns whether it is granted. Yields. */
+	/** Confirms the purchase `id` in one of the ways that games use. Returns whether it is granted. Yields. */
 	readonly confirm: (id: string, variant: number) => boolean;
 	readonly takeMessages: () => void;
 }
 
-/** What a game does with either library. All calls yield. */
+/** One interface to both libraries. All calls yield. */
 export interface Api {
 	readonly open: (key: string, cancel?: () => boolean) => Handle | undefined;
 	readonly send: (key: string, id: string) => boolean;
-	/** Changes a profile without a session. Returns false if there is none, or `change` does. */
+	/** Changes a profile without a session. Returns false if the profile does not exist, or `change` returns false. */
 	readonly edit: (key: string, change: (data: Data) => boolean) => boolean;
-	/** Only the drop-in has it. */
+	/** Only the drop-ins have this. */
 	readonly trade: (handles: ReadonlyArray<Handle>, change: () => void) => boolean;
 	readonly onError: (listener: (message: string, store: string, key: string) => void) => RBXScriptConnection;
 }
@@ -73,7 +73,7 @@ export function storeApi(library: ProfileStoreModule): Api {
 				onEnd: (listener) => profile.OnLastSave.Connect(listener),
 				onSave: (listener) => profile.OnSave.Connect(listener),
 				confirm: (id, variant) => {
-					// Half of the games trust the next `OnAfterSave`; the others look at what it has stored.
+					// Half of the purchases trust the next `OnAfterSave`. The others check `LastSavedData`.
 					do {
 						profile.Save();
 						profile.OnAfterSave.Wait();

@@ -3,18 +3,18 @@ import { PERIOD_SECONDS } from "./game";
 import { Ledger, Wait } from "./ledger";
 import { Program, Step } from "./program";
 
-/** By so many seconds a wait may be longer than the original's. */
+/** How much longer than the original's a wait may be. */
 const SLACK_SECONDS = 5;
 /** How long the originals wait for the lock of a crashed server. */
 const AFTER_CRASH_SECONDS = { ProfileStore: 45, ProfileService: 60 };
 /** ProfileStore's load returns nil after this long, unless it was given `Cancel`. */
 const LOAD_TIMEOUT_SECONDS = 120;
-/** Loads are ordered by their writes, whose latencies differ by so many seconds. */
+/** Loads that begin this close together may finish in either order, because the latencies of their writes differ. */
 const TIE_SECONDS = 0.2;
 
-/** What the drop-in has done worse than the original. */
+/** A way in which the drop-in did worse than the original. */
 export interface Alarm {
-	/** The same in every run of a program. */
+	/** Identifies the alarm in every run of a program. */
 	readonly name: string;
 	readonly detail: string;
 }
@@ -24,7 +24,7 @@ export interface Alarm {
  * libraries make different calls and so meet different failures. The judge checks what is stored.
  */
 export class Comparer {
-	/** One for each wait that needed it. */
+	/** One entry for each wait that needed an exemption. */
 	public readonly exemptions = new Array<Exemption>();
 	public readonly alarms = new Array<Alarm>();
 
@@ -48,7 +48,7 @@ export class Comparer {
 		alarms.sort((a, b) => a.name < b.name);
 	}
 
-	/** Whether a step of one of these kinds had begun by `at`. */
+	/** Returns true if a step of one of these kinds had begun by `at`. */
 	private follows(kinds: ReadonlyArray<Step["kind"]>, at: number): boolean {
 		return this.program.steps.some(({ kind }, index) => kinds.includes(kind) && this.dropIn.times[index] <= at);
 	}
@@ -90,7 +90,10 @@ export class Comparer {
 		});
 	}
 
-	/** Whether a crash, an offline edit or a join that only the drop-in served may have left the runs with different locks. */
+	/**
+	 * Returns true if the two runs may have different locks, because of a crash, an offline edit, or a join that only
+	 * the drop-in served.
+	 */
 	private mayMeetOtherLock(from: number, to: number): boolean {
 		return (
 			this.follows(["crash", "edit"], to) ||

@@ -16,7 +16,7 @@ import { drawRoblox, FOR_ORIGINALS, newWorld } from "../common/platforms";
 
 /** A difference counts only if it also shows in this many replays of the original, each with other latencies. */
 const REPLAYS = 7;
-/** The originals poll in every frame, which at 60 a second would be most of a run's time. */
+/** The originals poll in every frame, which would take most of a run's time at 60 frames a second. */
 const OLD_FRAME_SECONDS = 0.1;
 
 function apiOf({ library }: Program, module: unknown): Api {
@@ -92,12 +92,12 @@ export function compare(program: Program, seed: number, boot: Boot, candidate = 
 		const standing = new Set(new Comparer(program, dropIn, again).alarms.map(({ name }) => name));
 		alarms = alarms.filter(({ name }) => standing.has(name));
 	}
-	// These stand whatever the original does. Times differ from run to run.
+	// The judge's findings count whatever the original does. Their names omit times, which differ between runs.
 	const broken = dropIn.findings.problems.map((text) => ({ name: text.gsub("[%d.]+%.%d+", "…")[0], detail: text }));
 	return { program, dropIn, original, alarms: [...broken, ...alarms] };
 }
 
-/** Leaves out each step without which the first alarm stays, as long as `goesOn`. */
+/** Removes each step that the first alarm does not need, while `goesOn` returns true. */
 function shrink(first: Comparison, seed: number, boot: Boot, goesOn: () => boolean): Comparison {
 	const [{ name }] = first.alarms;
 	let best = first;
@@ -122,8 +122,8 @@ function textOf({ program, dropIn, alarms }: Comparison): string {
 }
 
 /**
- * Plays the program of a seed on the original and on the drop-in. It fails if the drop-in breaks a rule of edits, or
- * answers worse or later. A failing program is shortened while `mayShrink` says so.
+ * Plays the program of a seed on the original and on the drop-in. It fails if the drop-in breaks one of the judge's
+ * rules, or its results are worse or slower. A failing program is shrunk while `mayShrink` returns true.
  */
 export function playDifferential(seed: number, boot: Boot, mayShrink: () => boolean = () => false): SeedReport {
 	const whole = compare(drawProgram(seed), seed, boot);

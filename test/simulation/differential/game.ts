@@ -9,18 +9,18 @@ import { BROKEN_TEXT, canonical, LARGE, largeBytes, ODD } from "./values";
 
 const isLarge = (id: string): boolean => id.sub(1, 5) === "large";
 
-/** Gives a server its library. Runs on that server, and may yield. */
+/** Creates a server's instance of the library. Runs on that server, and may yield. */
 export type OpenApi = (server: Server) => Api;
 
-/** A player gives up a join after so many seconds. */
+/** How long a player waits for a join before giving up. */
 const PATIENCE_SECONDS = 150;
-/** Time for retries, and for writes that land late. */
+/** The time allowed for retries, and for writes that are applied late. */
 const SETTLE_SECONDS = 25;
-/** A key's quota of bytes counts a minute. */
+/** A key's throughput quota is measured over one minute. */
 const QUOTA_SECONDS = 60;
 const ESCROW_SECONDS = 10;
 const EDIT_TRIES = 3;
-/** The periods of autosaves. */
+/** The autosave period of each library. */
 export const PERIOD_SECONDS = { ProfileStore: 300, ProfileService: 30 };
 
 interface Host {
@@ -30,7 +30,7 @@ interface Host {
 	readonly seats: Map<string, Seat>;
 }
 
-/** A session, from its load on. */
+/** A loaded session. */
 interface Seat extends Handle {
 	readonly server: Server;
 	readonly key: string;
@@ -46,12 +46,12 @@ interface Player {
 	loadCount: number;
 }
 
-/** Plays a program on one library, and keeps its ledger. */
+/** Plays a program on one library, and records the results in its ledger. */
 export class Game {
 	private readonly hosts = new Map<number, Host>();
 	private readonly players = new Map(KEYS.map((key): [string, Player] => [key, { loadCount: 0 }]));
 	private readonly world: World;
-	/** By how many seconds the last step came after its time in the schedule. */
+	/** How many seconds behind its schedule the last step began. */
 	private late = 0;
 	private faultsEndAt = 0;
 
@@ -63,7 +63,7 @@ export class Game {
 		this.world = ledger.world;
 	}
 
-	/** No step begins before its time in `schedule`, so that a quicker library meets the same faults. Yields. */
+	/** Plays all steps, none before its time in `schedule`, so that a faster library meets the same faults. Yields. */
 	public play(schedule?: ReadonlyArray<number>): void {
 		const { world, ledger } = this;
 		this.program.steps.forEach((step, index) => {
@@ -85,11 +85,11 @@ export class Game {
 	/** If a join or receipt is still waiting, ends the faults and checks that it returns. Yields. */
 	private awaitCalls(): void {
 		const { world, ledger } = this;
-		// A receipt whose session has ended waits for nothing: Roblox repeats it on the next server.
+		// A receipt whose session has ended is not pending: Roblox repeats it on the next server.
 		const isPending = ({ kind, server, key, from, to }: Wait): boolean =>
 			to === undefined && server.alive && (kind === "join" || (this.activeSeat(key)?.since ?? math.huge) <= from);
 		const pending = () => [...ledger.waits].filter(([, wait]) => isPending(wait));
-		// Large data stays throttled, or cannot be saved at all.
+		// Skip programs with large data, which stays throttled or cannot be saved at all.
 		if (pending().isEmpty() || this.program.steps.some(({ kind }) => kind === "large")) return;
 		endFaults(world);
 		awaitRecovery(world, () => pending().isEmpty());
@@ -175,7 +175,7 @@ export class Game {
 		ledger.waits.set(id, wait);
 		server.spawn(() => {
 			const isGone = (): boolean => player.joining !== wait;
-			// The originals let errors of MessagingService through.
+			// The originals do not catch errors from MessagingService.
 			const [isAnswered, answer] = pcall(() => api.open(key, cancels ? isGone : undefined));
 			wait.returnedAt = world.now();
 			const handle = isAnswered ? answer : undefined;
@@ -216,7 +216,7 @@ export class Game {
 		const nextFrame = (): number => server.task.wait(0);
 		if (profile.IsActive()) seat.takeMessages();
 		seat.onEnd(() => {
-			// The game hears that its lock is gone, so nothing is promised for what it does later.
+			// If the game is being told that its lock is lost, its later edits have no guarantee.
 			const isLost =
 				seat.leftAt === undefined &&
 				this.ledger.edits.trail.wasTaken(server, seat.key, seat.since, this.world.now());
@@ -226,7 +226,7 @@ export class Game {
 			if (yields?.listener !== "end") return;
 			for (const _ of $range(1, yields.frames)) nextFrame();
 			if (isLost) return enter(profile.Data, `${id}:end`);
-			// No scan looks at a session that has ended. Its last save must.
+			// An ended session is not scanned, so this edit is not logged. The last save must include it.
 			this.make(`${id}:end`, seat, { kind: "session", hasTails: false, saveSeconds: 0 });
 		});
 		if (yields?.listener !== "save") return;
@@ -240,7 +240,7 @@ export class Game {
 		});
 	}
 
-	/** What the drop-in promises on a server. */
+	/** Returns the guarantees that the drop-in gives on a server. */
 	private termsOn({ platform }: Server, kind: Terms["kind"] = "session"): Terms {
 		const { hasOutside, yields, library } = this.program;
 		const hasTails = !hasOutside && !platform.isStudio && yields?.listener !== "save";
@@ -304,7 +304,9 @@ export class Game {
 		if (!ledger.stored.get(seat.key)!.has(id)) ledger.harm(`${id} is granted before it is stored`);
 	}
 
-	/** The house reaches `Data` at the session's end or, like an item in an escrow, after a while. */
+	/**
+	 * Pays for a house, which reaches `Data` only at the session's end or, like an item in an escrow, after a delay.
+	 */
 	private build(id: string, seat: Seat, variant: number): void {
 		const house = `${id}:house`;
 		this.make(id, seat);
@@ -323,7 +325,7 @@ export class Game {
 		});
 	}
 
-	/** An admin's tool for absent players. An error is its only sign of failure, and then it reads and sets again. */
+	/** Edits an absent player, like an admin's tool. Only the error signal shows a failure, and then it retries. */
 	private edit(id: string, key: string, { server, api }: Host): void {
 		const { edits } = this.ledger;
 		let isMade = false;
@@ -341,7 +343,7 @@ export class Game {
 					connection = api.onError((_, __, failed) => (hasFailed ||= failed === key));
 					return true;
 				};
-				// The view's read of the tails may lag behind their writes.
+				// The view may read an outdated version of the log, so it counts as that much older.
 				const seenAt = readAt - this.world.switches.memoryStaleSeconds;
 				const isWritten = edits.overwrites(server, key, seenAt, () => api.edit(key, change));
 				connection?.Disconnect();
@@ -351,7 +353,7 @@ export class Game {
 		});
 	}
 
-	/** All players join a new live server, and take their messages. */
+	/** Joins all players to a new live server, delivers their messages, and records their final data. Yields. */
 	private readBack(): void {
 		const { world, ledger } = this;
 		endFaults(world);
@@ -363,10 +365,10 @@ export class Game {
 			if (!ledger.waits.get(`the last join of ${key}`)!.isServed)
 				ledger.findings.broken(key, "nobody gets in after the faults have ended");
 		const seats = KEYS.mapFiltered((key) => this.activeSeat(key));
-		// ProfileService hands out a message once a save has locked it.
+		// ProfileService delivers a message only after a save has locked it.
 		for (const { profile } of seats) host.server.spawn(() => profile.Save());
 		world.wait(SETTLE_SECONDS);
-		// The load may have used up the minute's writes of a large record, which puts that save off.
+		// Loading a large record may have used up its key's write quota for the minute, which delays that save.
 		if (KEYS.some((key) => ledger.isThrottled(key))) world.wait(QUOTA_SECONDS);
 		for (const { key, profile } of seats) {
 			ledger.edits.loaded({ server: host.server, key, ids: idsOf(profile.Data), since: world.now() });

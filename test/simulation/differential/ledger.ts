@@ -9,32 +9,32 @@ import { Data, idOfMessage, idsOf } from "./apis";
 /** A call without a fault takes longer only if it waits for a quota. */
 const WAITED_SECONDS = 3;
 
-/** Somebody waits for a load or a receipt. */
+/** A player's wait for a load or a receipt. */
 export interface Wait {
 	readonly kind: "join" | "receipt";
 	readonly server: Server;
 	readonly key: string;
 	readonly from: number;
 	to?: number;
-	/** When a load has returned, whether or not its player was still waiting. */
+	/** When the load returned, whether or not its player was still waiting. */
 	returnedAt?: number;
 	isServed: boolean;
-	/** The load returned nil on a running server, while its player was waiting. */
+	/** True if the load returned nil on a running server, while its player was waiting. */
 	isRejected?: boolean;
 }
 
-/** What one library has made of a program. */
+/** The results of one program on one library. */
 export class Ledger {
-	/** The verdicts on its edits. Only the drop-in's count. */
+	/** The judge's findings. Only the drop-in's count. */
 	public readonly findings: Findings;
 	public readonly edits: Judge;
-	/** By step. */
+	/** The waits, by step id. */
 	public readonly waits = new Map<string, Wait>();
-	/** What went wrong in plain sight, by a name that is the same for both libraries. */
+	/** The problems that the game itself has seen, by a name that is the same for both libraries. */
 	public readonly harms = new Map<string, string>();
-	/** By key: what the record has now. */
+	/** The ids that each key's record has now. */
 	public readonly stored = new Map<string, ReadonlySet<string>>();
-	/** The text of each thing at the end, by its step. */
+	/** The final value of each entry of `things` as text, by step id. */
 	public readonly things = new Map<string, string>();
 	/** When each step began. */
 	public readonly times = new Array<number>();
@@ -56,7 +56,7 @@ export class Ledger {
 		this.harms.set(name, detail);
 	}
 
-	/** Whether the key's quota of bytes has held up or refused a call. */
+	/** Returns true if the key's throughput quota has delayed or rejected a call. */
 	public isThrottled(key: string): boolean {
 		return this.world.trace.calls.some(({ store, key: called, at, answeredAt = at, fault, failure }) => {
 			if (store !== STORE || called !== key || fault !== undefined) return false;

@@ -3,7 +3,10 @@ import { LatencyProfileName } from "../../../kit/cloud/latency";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { Library, STORE } from "../fleet/games";
 
-/** A listener yields for less than the quickest read at `live`, 75 ms. Beyond that, the originals lose its change too. */
+/**
+ * Keeps a listener's yield shorter than the fastest read at `live`, 75 ms. After a longer one, the originals lose its
+ * change too.
+ */
 const MAX_FRAMES = 4;
 
 export const KEYS = ["Player_1", "Player_2"];
@@ -11,11 +14,14 @@ export const KEYS = ["Player_1", "Player_2"];
 const SLOTS = 3;
 export const STUDIO_SLOT = 2;
 
-/** What a player does in a session. `build` pays at once, and keeps the house outside `Data` for a while. */
+/** A player's action in a session. `build` pays at once, but keeps the house outside `Data` for a while. */
 export type Deed = "earn" | "gift" | "save" | "buy" | "build" | "odd" | "large" | "brokenText";
 
 export type Action =
-	/** Without `leaves`, the last server has not noticed that the player is gone. With `hurries`, the program goes on at once. */
+	/**
+	 * Without `leaves`, the previous server has not noticed that the player is gone. With `hurries`, the program does
+	 * not wait for the load.
+	 */
 	| {
 			readonly kind: "join";
 			readonly key: string;
@@ -29,14 +35,14 @@ export type Action =
 	| { readonly kind: "crash" | "shutdown"; readonly slot: number }
 	| { readonly kind: "fault"; readonly fault: Fault; readonly slot?: number; readonly seconds: number };
 
-/** `gap`: the seconds before it. */
+/** `gap` is the pause before the step, in seconds. */
 export type Step = Action & { readonly id: string; readonly gap: number };
 
-/** A game, and all that happens to it. It holds no chance, so both libraries get the same. */
+/** A game's settings and steps. It contains no randomness, so both libraries play the same. */
 export interface Program {
 	readonly library: Library;
 	readonly profile: LatencyProfileName;
-	/** What yields before it writes: the listener of the session's end, or that of each save. */
+	/** The listener that yields before it edits: that of the session's end, or that of each save. */
 	readonly yields?: { readonly listener: "end" | "save"; readonly frames: number };
 	/** Whether loads pass `Cancel`. */
 	readonly cancels: boolean;
@@ -56,10 +62,10 @@ const WRITE_FAULTS: ReadonlyArray<FaultEffect> = [
 	"throttle",
 ];
 
-/** Draws single steps, and scenes whose steps would seldom meet by chance. */
+/** Draws single steps, and sequences of steps that would rarely occur by chance. */
 class Author {
 	public readonly steps = new Array<Step>();
-	/** Where each player is meant to be. */
+	/** The slot of the server that each player should be on. */
 	private readonly slots = new Map<string, number>();
 
 	public constructor(
@@ -125,7 +131,7 @@ class Author {
 		this.slots.set(key, slot);
 	}
 
-	/** The player's slot, after a join if need be. */
+	/** Returns the player's slot, after adding a join if the player has none. */
 	private seated(key: string): number {
 		if (!this.slots.has(key)) this.join(key, this.anySlot(), false);
 		return this.slots.get(key)!;
@@ -195,7 +201,7 @@ class Author {
 		this.seated(key);
 	}
 
-	/** The last save lands, but its server never learns so. The player plays elsewhere, and returns. */
+	/** The last save is applied, but its server gets no response. The player may play elsewhere, and then returns. */
 	private unansweredLeave(key: string): void {
 		const slot = this.seated(key);
 		const writes = { service: "DataStore", op: "UpdateAsync", store: STORE, key } as const;
@@ -216,7 +222,7 @@ class Author {
 		this.edit(key, this.anySlot());
 	}
 
-	/** An admin or a sender has trouble with the data store, while the player comes and goes elsewhere. */
+	/** An admin's or a sender's DataStore writes fail, while the player joins and leaves another server. */
 	private faultyVisitor(key: string): void {
 		const slot = this.otherSlot(this.seated(key));
 		this.leave(key);
@@ -228,7 +234,7 @@ class Author {
 	}
 }
 
-/** The same seed gives the same program. */
+/** Draws a program. The same seed gives the same program. */
 export function drawProgram(seed: number): Program {
 	const random = new SeededRandom(seed).fork("differential");
 	const library = random.chance(0.5) ? "ProfileStore" : "ProfileService";
@@ -243,6 +249,6 @@ export function drawProgram(seed: number): Program {
 	};
 	const author = new Author(random, traits);
 	author.write(random.integer(6, 14));
-	// With fast services the originals store what a listener writes late only by luck.
+	// At `fast` latencies, the originals store a yielding listener's edit only by luck.
 	return { ...traits, profile: traits.yields !== undefined ? "live" : traits.profile, steps: author.steps };
 }

@@ -1,4 +1,4 @@
-/** The same text for equal values, whatever the order of their keys. */
+/** Returns the same text for equal values, whatever the order of their keys. */
 export function canonical(value: unknown): string {
 	if (typeIs(value, "buffer")) return `buffer(${buffer.tostring(value)})`;
 	if (typeIs(value, "string")) return `"${value}"`;
@@ -7,12 +7,12 @@ export function canonical(value: unknown): string {
 	return `{${fields.sort().join(",")}}`;
 }
 
-/** Values that Roblox stores, though not all as they are. */
+/** Values that Roblox accepts, though it changes some of them. */
 export const ODD: ReadonlyArray<() => unknown> = [
 	() => 0 / 0,
 	() => [math.huge, -math.huge],
 	() => new Map([[1001, { level: 1 }]]),
-	// A length that Luau finds again after a load: the originals cut other lists at their gap.
+	// Luau finds the same length for this array after a load. The originals truncate other arrays at their gap.
 	() => ["a", "b", undefined, "d"],
 	() =>
 		new Map<defined, unknown>([
@@ -26,7 +26,10 @@ export const ODD: ReadonlyArray<() => unknown> = [
 	() => undefined,
 ];
 
-/** Fractions that take 0.7 MB but might take 4.4, texts of 1.5 and 3.9 MB, and one that no record can hold. */
+/**
+ * Arrays of fractions that take 0.7 MB, though that many numbers could take 4.4 MB; strings of 1.5 and 3.9 MB; and a
+ * string that no record can hold.
+ */
 export const LARGE: ReadonlyArray<() => defined> = [
 	() => table.create(185_000, 0.5),
 	() => table.create(185_000, 0.5),
@@ -35,12 +38,12 @@ export const LARGE: ReadonlyArray<() => defined> = [
 	() => "x".rep(4_300_000),
 ];
 
-/** The size of these values from {@link LARGE} as JSON. */
+/** Returns the size of these values from {@link LARGE} as JSON. */
 export function largeBytes(values: ReadonlyArray<defined>): number {
 	const bytesOf = (value: defined): number =>
 		typeIs(value, "string") ? value.size() : (value as Array<number>).size() * "0.5,".size();
 	return values.reduce<number>((sum, value) => sum + bytesOf(value), 0);
 }
 
-/** What a length limit makes of "Zoé". Roblox refuses it. */
+/** "Zoé" cut in the middle of a character, as by a length limit. Roblox rejects invalid UTF-8. */
 export const BROKEN_TEXT = "Zoé".sub(1, 3);

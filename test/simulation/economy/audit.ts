@@ -5,12 +5,12 @@ import { requestsIn } from "../../../src/record/openRequests";
 import { StoredRecord } from "../../../src/record/types";
 import { Counter, START_COINS, SWORD_PRICE, Wallet } from "./bazaar";
 
-/** How `run` has answered: a status, or the type of its error. */
+/** Returns the status of an escrow's `run`, or the type of its error. */
 export function statusOf(result: Result<EscrowOutcome<unknown>>): string {
 	return result.success ? result.value.status : result.error.type;
 }
 
-/** The serials that the shards have sold. */
+/** Returns the serial numbers that the shards have sold, sorted. */
 export function soldSerials(world: World, shards: number): Array<number> {
 	const serials = new Array<number>();
 	for (const shard of $range(1, shards)) {
@@ -20,24 +20,24 @@ export function soldSerials(world: World, shards: number): Array<number> {
 	return serials.sort((a, b) => a < b);
 }
 
-/** Whether a player's record has an open request. */
+/** Returns true if a player's record has an open request. */
 export function hasOpenRequest(world: World, user: number): boolean {
 	return requestsIn(world.store("Players").get<StoredRecord>(`Player_${user}`)?.Data) !== undefined;
 }
 
-/** All that a game has come to, once everything is settled. */
+/** The final state of a game, once all requests are settled. */
 export interface Books {
 	readonly wallets: ReadonlyArray<Readonly<Wallet>>;
 	readonly counters: ReadonlyArray<Counter>;
 	readonly sold: ReadonlyArray<number>;
 	readonly count: number;
-	/** The items that there have to be. */
+	/** The items that must exist. */
 	readonly items: ReadonlyArray<string>;
-	/** What `run` has answered, by tag. Those of the sword begin with `s`. */
+	/** The status that `run` returned for each tag. The sword's tags begin with `s`. */
 	readonly told: ReadonlyMap<string, string>;
 }
 
-/** What is oversold, lost, copied or falsely told. */
+/** Returns the problems in the final state: anything oversold, lost or duplicated, and any false result. */
 export function problemsIn({ wallets, counters, sold, count, items, told }: Books): Array<string> {
 	const problems = new Array<string>();
 	const same = (what: string, found: unknown, wanted: unknown): void => {

@@ -35,7 +35,7 @@ export interface Wallet {
 export interface Counter {
 	coins: number;
 	lots: Record<string, number>;
-	/** How often each tag was served. */
+	/** How many times `decide` was applied for each tag. */
 	served: Record<string, number>;
 }
 
@@ -47,13 +47,13 @@ export interface Order {
 
 export const wallet = (): Wallet => ({ coins: START_COINS, items: [], serials: [], log: {} });
 
-/** A player on a server, whichever API that has. */
+/** A player on a server, with one interface for all APIs. */
 export interface Guest {
 	readonly user: number;
 	readonly profile: EscrowProfile<Wallet>;
 	readonly data: () => Readonly<Wallet>;
 	readonly isActive: () => boolean;
-	/** Puts a changed copy of all data in their place. */
+	/** Replaces the whole data with a changed copy. */
 	readonly replace: (change: (data: Wallet) => void) => void;
 	/** Does not yield. */
 	readonly leave: () => void;
@@ -64,9 +64,9 @@ export interface BazaarOptions {
 	readonly count?: number;
 	readonly shards?: number;
 	readonly server?: ServerOptions;
-	/** Hears of each step that changes a wallet. */
+	/** Called for each step that changes a wallet. */
 	readonly onStep?: (server: Server, tag: string, step: string) => void;
-	/** For both drivers. */
+	/** Options for both drivers. */
 	readonly driver?: Partial<Pick<DriverOptions<object>, "backend" | "migrations" | "check" | "scope" | "tails">>;
 }
 
@@ -78,11 +78,11 @@ function note(data: Wallet, { tag }: Order, what: string): void {
 	data.log[tag] = (data.log[tag] ?? "") + what;
 }
 
-/** Takes the order's coins, or its item. */
+/** Returns an escrow's `take` and `refund`, for an order that is paid with coins, an item or nothing. */
 function steps(paysWith: "coins" | "item" | "nothing", tell: (order: Order, step: string) => void) {
 	return {
 		take: (data: Wallet, order: Order) => {
-			// Before the check, so that a refusal has something to undo.
+			// Change the data before the check, so that a rejection has something to undo.
 			note(data, order, "t");
 			if (paysWith === "coins" && (data.coins -= order.coins) < 0) return undefined;
 			if (paysWith === "item" && !data.items.includes(order.item!)) return undefined;
@@ -180,7 +180,7 @@ export class Bazaar {
 		});
 	}
 
-	/** Lets a user in; undefined if the load fails. Call it on the server. Yields. */
+	/** Joins a user. Returns undefined if the load fails. Call it on the server. Yields. */
 	public enter(user: number): Guest | undefined {
 		const { players, server } = this;
 		const player = server.join(user);
@@ -220,7 +220,7 @@ export class Bazaar {
 		};
 	}
 
-	/** The same for a load that must work, from outside the server. */
+	/** Like {@link enter}, but is called from outside the server, and throws if the load fails. */
 	public guest(user = 1): Guest {
 		return this.server.run(() => this.enter(user)) ?? error(`user ${user} was not let in`, 2);
 	}
@@ -239,7 +239,7 @@ export class Bazaar {
 		else players.TradeAsync([from.profile, to.profile] as never, () => swap(from.data(), to.data()));
 	}
 
-	/** A key's data, with the outcome of a decided commit. Yields. */
+	/** Returns a key's data, including the outcome of a decided commit. Yields. */
 	public counter(key = BANK): Counter {
 		const found = this.server.run(() => this.counters.peek(key)).unwrap();
 		return found ?? { coins: 0, lots: {}, served: {} };

@@ -33,19 +33,19 @@ function pick<T extends defined>(random: SeededRandom, list: ReadonlyArray<T>): 
 	return list[random.integer(0, list.size() - 1)];
 }
 
-/** The steps of requests that a wallet has, each as its tag and letter. */
+/** Returns the escrow steps that a wallet has, each as its request's tag followed by its letter. */
 function stepsIn({ log }: Readonly<Wallet>): Array<string> {
 	const steps = new Array<string>();
 	for (const [tag, letters] of pairs(log)) for (const letter of letters) steps.push(tag + letter);
 	return steps;
 }
 
-/** Impatient players of a {@link Bazaar}, on servers that hop, freeze, crash and close. */
+/** Impatient players of a {@link Bazaar}, who change servers while those freeze, crash and shut down. */
 class Fair {
 	private readonly world: World;
 	private readonly edits: Judge;
 	private readonly terms: Terms;
-	/** By tag, the record of the player who has made the request. */
+	/** For each tag, the key of the player who made the request. */
 	private readonly keys = new Map<string, string>();
 	private readonly told = new Map<string, string>();
 	private readonly options: Required<Pick<BazaarOptions, "api" | "count" | "shards" | "onStep">>;
@@ -87,7 +87,7 @@ class Fair {
 		world.wait(15);
 		for (const user of this.users) this.move(user);
 		for (const _ of $range(1, random.integer(20, 90))) {
-			// The long pause lets answers grow old, and the next writes archive them.
+			// The long pause lets the escrows' stored answers age, so that the next writes archive them.
 			world.wait(
 				random.chance(0.04) ? random.between(100, 250) : random.between(0, random.chance(0.5) ? 0.6 : 4),
 			);
@@ -101,7 +101,7 @@ class Fair {
 		this.findings.count(`economy: ${what}`);
 	}
 
-	/** A server that takes players. Yields while it starts one. */
+	/** Returns a server that accepts players. Yields if it has to start one. */
 	private anyBazaar(): Bazaar {
 		const index = this.random.integer(0, this.bazaars.size() - 1);
 		const { server } = this.bazaars[index];
@@ -109,7 +109,7 @@ class Fair {
 		return this.bazaars[index];
 	}
 
-	/** The user joins a server, and may leave the last one only afterwards. */
+	/** Joins the user to a server. They may leave their previous one only afterwards. */
 	private move(user: number): void {
 		const { random, seats } = this;
 		const [from, bazaar] = [seats.get(user), this.anyBazaar()];
@@ -131,7 +131,7 @@ class Fair {
 	private enter(bazaar: Bazaar, user: number): Guest | undefined {
 		const since = this.world.now();
 		const guest = bazaar.enter(user);
-		// One that goes on for a player who is back is no load.
+		// A session that is resumed for a rejoining player does not count as a load.
 		if (guest === undefined || this.profiles.has(guest.profile)) return guest;
 		this.profiles.add(guest.profile);
 		this.edits.loaded({ server: bazaar.server, key: keyOf(user), ids: stepsIn(guest.data()), since });
@@ -178,7 +178,7 @@ class Fair {
 		seat.bazaar.server.spawn(guest.leave);
 	}
 
-	/** The bank takes transactions too, whose locks and outcomes are in the escrows' way. Yields. */
+	/** Pays into the bank by a transaction, whose lock and outcome the escrows then have to cope with. Yields. */
 	private payByLock({ counters }: Bazaar, guest: Guest): void {
 		const [profile, bank] = [guest.profile as Profile<Wallet>, counters.lockless(BANK)];
 		if (!bank.success) return;
@@ -246,14 +246,14 @@ class Fair {
 		};
 	}
 
-	/** Everything works again, and everybody comes back until nothing is open. Yields. */
+	/** Ends the faults, rejoins all users, waits until no request is open, and checks the final state. Yields. */
 	private judge(): void {
 		const { world, options, users } = this;
 		this.isOver = true;
 		world.wait(this.random.between(0, 30));
 		endFaults(world);
 		for (const [user, { guest }] of table.clone(this.seats)) this.leave(user, guest);
-		// Until the last freeze is over, and the last late write has landed.
+		// Wait until the last freeze is over, and the last late write has been applied.
 		world.wait(this.isCalm ? 30 : 260);
 		const last = new Bazaar(world, options);
 		const deadline = world.now() + REJOIN_SECONDS;
@@ -280,7 +280,7 @@ class Fair {
 	}
 }
 
-/** Players deposit, list, buy and race for a limited sword, while everything goes wrong. */
+/** Plays users who deposit, list, buy and race for a limited sword, under faults of all kinds. */
 export function playEconomy(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("economy");
 	const world = drawWorld({

@@ -15,29 +15,29 @@ import { endFaults } from "../common/recoveryBound";
 
 interface Coins {
 	readonly coins: number;
-	/** The plain edits that they have had. */
+	/** The ids of the plain edits that this data has. */
 	readonly log: ReadonlyArray<number>;
 }
 
 const STORE = "Everyday";
 const USERS = [1, 2, 3];
 const ACTIONS = 60;
-/** The longest chain of waits: a write that hangs, its pause, and the round that looks for late writes. */
+/** Covers the longest chain of waits: a write that hangs, its retry pause, and the sync that looks for late writes. */
 const QUIET_SECONDS = 240;
-/** Long enough for a crashed server's lock to go by age. */
+/** Long enough for a crashed server's lock to expire. */
 const JOIN_SECONDS = 1200;
 const ORDERS: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
 const EFFECTS: ReadonlyArray<FaultEffect> = ["failBefore", "loseAnswer", "landLate", "delay", "hang", "throttle"];
 
-/** `crashes` has the other two as well, and may leave a score wrong until the next visit. */
+/** `crashes` includes the other two, and may leave a score wrong until its player's next visit. */
 type Trouble = "shutdowns" | "faults" | "crashes";
 
-/** Few scores, so that they often return to what a server has written before. */
+/** Returns one of only a few scores, so that a score often returns to a value that a server has written before. */
 function scoreOf({ coins }: Coins): number | undefined {
 	return coins % 4 === 3 ? undefined : (coins % 4) - 1;
 }
 
-/** A server with a board of each kind. */
+/** A server with an all-time and a weekly leaderboard. */
 class Place {
 	public readonly driver: DataDriver<Coins>;
 	public readonly gift: Message<number>;
@@ -59,14 +59,14 @@ class Place {
 }
 
 /**
- * A game whose calls come from scripts that are destroyed, and whose records are also restored and erased, which the rules
- * of `oracle.ts` forbid. Once things are quiet, every board must equal the function of the stored data, and every open
+ * A game whose calls come from scripts that are then destroyed, and whose records are restored and erased, which
+ * `oracle.ts` does not allow. Once all activity has ended, every leaderboard must match the stored data, and every open
  * profile must still save and release.
  */
 export class EverydayGame {
 	private readonly trouble: Trouble;
 	private readonly places: Array<Place>;
-	/** Users who must be on the weekly board. An erasure ends that; who else may be there depends on races. */
+	/** The users who must be on the weekly leaderboard, unless erased. Whether others are on it depends on races. */
 	private readonly played = new Set<number>();
 	private readonly erased = new Set<number>();
 	private readonly edits: Judge;
@@ -110,7 +110,7 @@ export class EverydayGame {
 		place.driver.onReady.connect((player, profile) => {
 			this.played.add(player.UserId);
 			const { key, data } = profile;
-			// One that goes on for a player who is back is no load.
+			// A session that is resumed for a rejoining player does not count as a load.
 			if (seen.has(profile)) return;
 			seen.add(profile);
 			this.edits.loaded({ server, key, ids: data.log, since: joinedAt.get(player)! });
@@ -151,7 +151,7 @@ export class EverydayGame {
 			this.erased.add(userId);
 			this.call(place, () => replace(() => driver.erase(userId)));
 		} else if (roll < 0.07) {
-			// Only the last version of an hour is kept, but a restore of it still races with all other writes.
+			// Roblox keeps only the last version of each hour, but restoring it still races with all other writes.
 			const at = world.cloudTime();
 			this.call(place, () => replace(() => driver.restoreAt(userId, at, { waitForLock: true })));
 		} else if (roll < 0.22) {
@@ -170,7 +170,7 @@ export class EverydayGame {
 		const other = USERS.mapFiltered((id) => driver.get(id)).find((each) => each !== profile);
 		const commit = (call: () => Result<unknown>): void => {
 			const span = this.edits.commits.begin(server, [profile.key, other!.key]);
-			// If the caller's script is destroyed before the answer, a later edit ends the span, and it may have been aborted.
+			// If the script is destroyed before the call returns, a later edit ends the span, and it may have aborted.
 			this.edits.commits.answered(span, "put off");
 			span.cause = "unheard";
 			this.edits.commits.answered(span, call());
@@ -214,7 +214,7 @@ export class EverydayGame {
 				answer = released.success ? "released" : released.error.type;
 			});
 			pcall(() => this.world.waitUntil(() => answer !== "no answer", 60));
-			// A session hears of an erasure by its next write at the latest.
+			// `lock_lost` is allowed, because a session may learn of an erasure only from its next write.
 			if (answer !== "released" && answer !== "lock_lost")
 				error(`the release of ${profile.key} on ${server.name}: ${answer}`, 0);
 		}
@@ -234,7 +234,7 @@ export class EverydayGame {
 
 	private judgeBoards(when: string): void {
 		const { server, driver, allTime, weekly } = this.open();
-		// Without tails, which no board follows.
+		// Keep `peek` from reading the log, since leaderboards follow only saved data.
 		server.partition("MemoryStore");
 		server.run(() => {
 			for (const userId of USERS) {

@@ -3,7 +3,7 @@ import { EverydayGame } from "./everydayGame";
 import { Findings, SideReport } from "../common/sideGame";
 import { drawWorld } from "../common/platforms";
 
-/** Plays the {@link EverydayGame} of a seed, in a world of its own. */
+/** Plays the {@link EverydayGame} of a seed, in its own world. */
 export function playEveryday(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("everyday");
 	const profile = random.chance(0.5) ? "fast" : "live";

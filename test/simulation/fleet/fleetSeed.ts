@@ -12,7 +12,7 @@ import { Histories } from "./history";
 import { Kind, Member, startMember } from "./member";
 import { drawWorld, FOR_ORIGINALS } from "../common/platforms";
 
-/** What a long search has to come by. */
+/** The rare states that a long search has to reach. */
 export const RARE_STATES = [
 	"a write beside a void lock",
 	"a record taken from a silent old server",
@@ -24,7 +24,7 @@ export const RARE_STATES = [
 const KEYS = ["Player_1", "Player_2"];
 const STEPS = 20;
 const NEW_KINDS: ReadonlyArray<Kind> = ["dropIn", "driver"];
-/** The latest that a write lands after its error, in seconds: later than a record is taken from a silent server. */
+/** How long after its error a write may still be applied. This is longer than a takeover from a silent server takes. */
 const LATE_SECONDS = 70;
 
 interface User {
@@ -37,7 +37,7 @@ function named(log: ReadonlyArray<string>): Array<string> {
 	return log.filter((entry) => entry !== MAIL);
 }
 
-/** Two players among three servers, old and new, and then a rollback. In a calm game nothing may be lost. */
+/** Two players on three servers, with and without Baton, and then a rollback. A calm game must lose nothing. */
 class Fleet {
 	private readonly library: Library;
 	private readonly edits: Judge;
@@ -135,7 +135,8 @@ class Fleet {
 			return this.trade(member, session, other.at.session, `trade${step}`);
 		}
 		member.server.spawn(() => {
-			// ProfileService itself hands over inside a save, and drops what changes until that is answered.
+			// The original ProfileService hands a lock over during a save, and drops edits made before that save
+			// returns.
 			const mayDrop = member.kind === "old" && this.library === "ProfileService" && judge.isAskedFor(key);
 			const isTaken = session.append(`deed${step}`);
 			if (isTaken && isCalm && !mayDrop) judge.promise(key, `deed${step}`);
@@ -161,7 +162,7 @@ class Fleet {
 		});
 	}
 
-	/** The last server may not have noticed that the player is gone, and then plays on. */
+	/** Moves a user to a server. The previous one may not notice that the player has left, and keep its session. */
 	private hop(user: User, member: Member): void {
 		const { judge, sessions } = this;
 		const { key, at } = user;
@@ -189,7 +190,7 @@ class Fleet {
 		});
 	}
 
-	/** No server with Baton is left. With the desk's help, the old library has to let everybody in. */
+	/** Rolls back to the original library, which must load every player once the desk has reopened their records. */
 	private rollBack(): void {
 		const { world, judge } = this;
 		for (const { server } of this.members) server.shutdown();

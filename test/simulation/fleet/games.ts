@@ -8,7 +8,7 @@ import { trade } from "../../../src/transaction/trade";
 export const STORE = "PlayerData";
 export type Library = "ProfileStore" | "ProfileService";
 
-/** Each change appends an entry, so data tell their own history. */
+/** Each change appends an entry, so the data is its own history. */
 export interface History {
 	log: Array<string>;
 }
@@ -19,19 +19,19 @@ export const MAIL = "mail";
 export interface Session {
 	readonly log: () => ReadonlyArray<string>;
 	readonly isActive: () => boolean;
-	/** Returns whether the change was taken. May yield. */
+	/** Returns whether the change was accepted. May yield. */
 	readonly append: (entry: string) => boolean;
 	readonly save: () => void;
 	readonly leave: () => void;
 	readonly profile?: Profile<History>;
 }
 
-/** One small game, written for each API. All calls run on its server, and yield. */
+/** One small game, implemented for each API. All calls run on its server, and yield. */
 export interface FleetGame {
 	readonly open: (key: string) => Session | undefined;
-	/** Sends a message. Returns whether `entry` is promised to arrive under that name. */
+	/** Sends a message. Returns true if `entry` is guaranteed to arrive under that name. */
 	readonly send: (key: string, entry: string) => boolean;
-	/** Appends to both or neither. Returns whether that is known to be committed. */
+	/** Appends to both profiles or neither. Returns true if that is known to be committed. */
 	readonly trade?: (a: Session, b: Session, entry: string, asTransaction: boolean) => boolean;
 }
 

@@ -7,7 +7,7 @@ function continues(later: ReadonlyArray<string>, earlier: ReadonlyArray<string>)
 	return earlier.every((entry, index) => later[index] === entry);
 }
 
-/** Checks each stored version of a mixed fleet's records, and the promises that its games were given. */
+/** Checks each stored version of a mixed fleet's records, and that every confirmed entry is kept. */
 export class Histories {
 	private readonly world: World;
 	public writes = 0;
@@ -36,22 +36,22 @@ export class Histories {
 		return (this.records.get(key)?.Data as History | undefined)?.log ?? [];
 	}
 
-	/** Whether a server has asked for the record by `ForceLoadSession`. */
+	/** Returns true if a server has requested the record through `ForceLoadSession`. */
 	public isAskedFor(key: string): boolean {
 		return this.records.get(key)?.MetaData?.ForceLoadSession !== undefined;
 	}
 
-	/** `entry` has to be in the record at the end. */
+	/** Requires `entry` to be in the record at the end. */
 	public promise(key: string, entry: string): void {
 		this.promises.push([key, entry]);
 	}
 
-	/** `before` was stored when the load began. */
+	/** Checks that a load contains `before`, the entries that were stored when it began. */
 	public loaded(key: string, log: ReadonlyArray<string>, before: ReadonlyArray<string>): void {
 		if (!continues(log, before)) this.broken(`${key} is loaded as [${log.join()}] after [${before.join()}]`);
 	}
 
-	/** Once no trade is unfinished. */
+	/** Checks the confirmed entries and the trades. Call this once all trades have finished. */
 	public finish(): void {
 		for (const [key, entry] of this.promises) {
 			const waits = this.records.get(key)?.Meta?.Inbox?.some(({ Value }) => Value === entry) === true;

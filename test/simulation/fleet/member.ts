@@ -5,18 +5,18 @@ import { create as profileService } from "../../../src/dropIn/profileService";
 import { create as profileStore } from "../../../src/dropIn/profileStore";
 import { driverGame, FleetGame, Library, profileServiceGame, profileStoreGame } from "./games";
 
-/** `old`: the unmodified package from npm. `dropIn`: Baton's module of that name. `driver`: Baton with `shareWith`. */
+/** `old`: the unmodified npm package. `dropIn`: Baton's module of that name. `driver`: Baton with `shareWith`. */
 export type Kind = "old" | "dropIn" | "driver";
 
 /** One server of a mixed fleet. */
 export interface Member extends FleetGame {
 	readonly kind: Kind;
 	readonly server: Server;
-	/** The module that its game has required. */
+	/** The original library's module. Only an `old` server has it. */
 	readonly module?: unknown;
 }
 
-/** The old libraries poll in every frame, which at 60 a second would be most of a run's time. */
+/** The originals poll in every frame, which would take most of a run's time at 60 frames a second. */
 const OLD_FRAME_SECONDS = 1;
 
 /** Yields. */

@@ -5,8 +5,8 @@ import { NEW_PURSE, Purse } from "./purse";
 type Purses = ReadonlyMap<string, DeepReadonly<Purse>>;
 
 /**
- * Judges what is stored in the end: each commit and its answer, the sum of coins, and each pet's one place. Which plain
- * edits may be missing is for the judge of edits to say.
+ * Checks the final data: each commit against its result, the total of coins, and that each pet is in one record. The
+ * judge decides which plain edits may be missing.
  */
 export function audit(ledger: Ledger, purses: Purses): void {
 	let coins = 0;
@@ -33,7 +33,7 @@ export function audit(ledger: Ledger, purses: Purses): void {
 		if (extra !== 0) ledger.breaks(`pet ${pet} ${extra > 0 ? "is copied" : "has vanished"}`);
 }
 
-/** Half a commit and a false answer are never exempt. Returns whether it is whole. */
+/** Checks that a commit is atomic and its result is true, with no exemptions. Returns whether all of it is stored. */
 function judgeCommit(ledger: Ledger, { id, kind, moves, told }: Act, kept: number): boolean {
 	if (told === "committed" && kept === 0) ledger.breaks(`${kind} ${id} was called committed, and is not stored`);
 	if (told === "failed" && kept > 0) ledger.breaks(`${kind} ${id} was called failed, and is stored`);

@@ -34,12 +34,12 @@ const ORDERS: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "cl
 
 type Button = (typeof COMMITS)[number] | (typeof EDITS)[number];
 
-/** Players who click ten times a second while a commit is being stored, and leave whenever they like. */
+/** Players who click ten times a second while a commit is being stored, and may leave at any time. */
 export class Crowd {
 	public readonly shops = new Array<PetShop>();
 	private readonly hasFaults: boolean;
 	private readonly hasCrashes: boolean;
-	/** Where the next burst is played. */
+	/** The server of the next burst. */
 	private home?: PetShop;
 
 	public constructor(
@@ -57,7 +57,7 @@ export class Crowd {
 		return shop;
 	}
 
-	/** One commit, and all that its players and a bystander do meanwhile. Yields. */
+	/** Plays one commit, and everything that its players and a bystander do meanwhile. Yields. */
 	public burst(): void {
 		const { random } = this;
 		const { world } = this.ledger;
@@ -84,7 +84,7 @@ export class Crowd {
 		for (let click = 0; click < clicks; click++) {
 			if (click === faultAt) this.disturb(shop, this.any([a, b]));
 			if (click === 0 || (click === 1 && random.chance(0.3))) this.press(shop, commit, a, b);
-			// The other clicks meet a later step of the commit, or its time limits.
+			// A pause makes the remaining clicks meet a later step of the commit, or its timeouts.
 			if (click === lullAt) world.wait(random.between(0, isStuck ? 20 : 2));
 			for (const press of held) press();
 			if (click === rivalAt) this.rival();
@@ -93,14 +93,15 @@ export class Crowd {
 		}
 		world.wait(random.fraction() ** 2 * 8);
 		if (this.ledger.hasHandlers) {
-			// Outside a commit, only the next generation mends a gift that a handler has parted.
+			// A handler may save between a gift's two edits. Outside a commit, only the next log write stores the other
+			// half.
 			this.press(shop, "gift", c, a);
 			world.wait(random.between(0.3, 1.5));
 		}
 		if (this.hasCrashes && random.chance(0.4)) shop.server.crash();
 	}
 
-	/** Everybody comes to one server. Yields until they can play there, or have lost patience. */
+	/** Moves all players to one server. Yields until their profiles have loaded, or for 20 s. */
 	private gather(): PetShop {
 		const { home } = this;
 		const shop = home?.server.alive === true && !home.server.closing ? home : this.open();
@@ -112,7 +113,7 @@ export class Crowd {
 	}
 
 	private hop(to: PetShop, userId: number): void {
-		// A server may hear of the next one's request before it notices that its player is gone.
+		// A server may receive the next server's release request before it notices that its player has left.
 		if (this.random.chance(0.7)) for (const shop of this.shops) if (shop.server.alive) shop.leave(userId);
 		if (to.playerOf(userId) === undefined) to.server.join(userId);
 	}
@@ -126,7 +127,7 @@ export class Crowd {
 	private press(shop: PetShop, button: Button, who: number, whom: number): void {
 		const { random } = this;
 		if (button === "rush") {
-			// All but the first share a commit.
+			// All of these transactions but the first share a commit.
 			for (const userId of PLAYERS) this.press(shop, random.chance(0.7) ? "deposit" : "withdrawal", userId, whom);
 			return;
 		}
@@ -148,7 +149,7 @@ export class Crowd {
 		});
 	}
 
-	/** Another server wants the guild too, and may close meanwhile. */
+	/** Makes another server write to the guild too, and sometimes shut down meanwhile. */
 	private rival(): void {
 		const shop = this.elsewhere();
 		shop.click(() => shop.sponsor());
@@ -165,13 +166,13 @@ export class Crowd {
 		} else if (roll < 0.35) {
 			this.hop(this.elsewhere(), userId);
 		} else if (roll < 0.47 && !server.runner.paused) {
-			// Roblox closes a server that everybody has left.
+			// Roblox shuts down a server once all its players have left.
 			this.ledger.count("everybody left");
 			coroutine.wrap(() => server.shutdown({ order: this.any(ORDERS) }))();
 		}
 	}
 
-	/** Writes of the commit fail for a while, or its server freezes until a participant's lock is taken. */
+	/** Makes the commit's DataStore calls fail for a while, or freezes its server while a participant joins another. */
 	private disturb({ server }: PetShop, userId: number): void {
 		const { random } = this;
 		const { world } = this.ledger;

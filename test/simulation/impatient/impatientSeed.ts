@@ -13,11 +13,11 @@ import { drawWorld } from "../common/platforms";
 import { endFaults, RECOVERY_SECONDS, REJOIN_SECONDS } from "../common/recoveryBound";
 
 const USERS = [...PLAYERS, ABSENT];
-/** Two seeds of seven. */
+/** The values of `seed % 7` whose games save and commit in `onChanged` handlers. */
 const HANDLER_SEEDS = [1, 6];
 const INBOX_MESSAGES = 75;
 
-/** Plays the impatient players of a seed. */
+/** Plays the `impatient` game of a seed. */
 export function playImpatient(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("impatient");
 	const profile = random.chance(0.3) ? "fast" : "live";
@@ -38,7 +38,9 @@ function fillInbox(world: World, userId: number): void {
 	world.store(PURSES).set(keyOf(userId), { Data: NEW_PURSE, Meta: { Turn: 1, Migrations: [], Inbox } });
 }
 
-/** Everything works again, the servers close, and everybody joins a new one. Returns what it finds. Yields. */
+/**
+ * Ends the faults, shuts the servers down, and joins all users to a new one. Returns the data that it loads. Yields.
+ */
 function settle(ledger: Ledger, crowd: Crowd): Map<string, DeepReadonly<Purse>> {
 	const { world } = ledger;
 	const awaitThat = (what: string, seconds: number, holds: () => boolean, step = 1): void => {
@@ -74,7 +76,7 @@ function settle(ledger: Ledger, crowd: Crowd): Map<string, DeepReadonly<Purse>> 
 	for (const { key } of profiles)
 		if (inboxOf(key)?.some(({ Name }) => Name === KEPT) === true) ledger.count("parcel kept by its sender");
 	awaitThat("every parcel arrives", RECOVERY_SECONDS, isDelivered, 3);
-	// Asking again for one that was granted would hide its loss.
+	// Repeat only the receipts that were not granted, since repeating a granted one would hide its loss.
 	for (const act of ledger.acts.filter(({ kind, told }) => kind === "purchase" && told === undefined)) {
 		server.run(() => shop.askFor(act));
 		if (act.told === undefined) ledger.breaks(`purchase ${act.id} is not granted after everything has healed`);

@@ -5,11 +5,11 @@ import { Told } from "../oracle/commitChecker";
 import { Findings } from "../common/sideGame";
 import { idsOf, Move, PURSES } from "./purse";
 
-/** One click that has passed its check. */
+/** One player action that has passed the game's own check. */
 export interface Act {
 	readonly id: number;
 	readonly kind: string;
-	/** A trade, transaction or purchase. The others are plain edits. */
+	/** True for a trade, transaction or purchase, and false for plain edits. */
 	readonly isCommit: boolean;
 	readonly server: Server;
 	readonly at: number;
@@ -17,15 +17,15 @@ export interface Act {
 	told?: Told;
 }
 
-/** What the impatient players have done, and what their servers were told. */
+/** Records the players' actions, and the results that their servers got. */
 export class Ledger {
 	public readonly acts = new Array<Act>();
 	public readonly findings: Findings;
 	public readonly edits: Judge;
-	/** How many wages were paid. */
+	/** The number of wages paid so far. */
 	public wages = 0;
 
-	/** @param hasHandlers Whether the game saves and begins commits in `onChanged`, so also between the halves of a gift. */
+	/** @param hasHandlers Whether `onChanged` handlers save and begin commits, even between a gift's two edits. */
 	public constructor(
 		public readonly world: World,
 		public readonly hasHandlers = false,
@@ -42,7 +42,7 @@ export class Ledger {
 		return act;
 	}
 
-	/** Enters what an act does to a purse. */
+	/** Records what an act does to one purse, and returns that change. */
 	public move({ id, kind, server, moves }: Act, key: string, what: Omit<Move, "act">): Move {
 		const move = { ...what, act: id };
 		moves.push({ ...move, key });

@@ -23,14 +23,14 @@ const GIFT_COINS = 35;
 const FORTUNE = 1e6;
 const PRODUCT = 1;
 const LOCKLESS: Terms = { kind: "lockless", hasTails: false, saveSeconds: 30 };
-/** A commit changes all or none by itself, so it may be stored before the edits of others. */
+/** A commit is atomic by itself, so it may be stored before other players' edits. */
 const COMMIT: Terms = { kind: "commit", hasTails: false };
 
-/** A server of a game in plain code: it checks `profile.data`, then edits, and leaves all results to the ledger. */
+/** A server with plain game code: it checks `profile.data`, then edits, and only reports results to the ledger. */
 export class PetShop {
 	public readonly driver: DataDriver<Purse>;
 	public readonly guild: LocklessProfile<Purse>;
-	/** How many of its calls have not answered. */
+	/** The number of its handlers that are still running. */
 	public running = 0;
 	private changes = 0;
 	private readonly parcel: Message<Move>;
@@ -59,11 +59,11 @@ export class PetShop {
 		this.driver.onReady.connect((_player, profile) => {
 			const { key, data, onChanged } = profile;
 			onChanged.connect((now, before) => {
-				// The audit would find this reward for an undo, if it were kept.
+				// Reward the undoing of a failed payment. If Baton kept this edit, the audit would find the extra coin.
 				if (before.coins >= FORTUNE) profile.increment("coins", 1);
 				else if (now.coins < FORTUNE && ledger.hasHandlers) this.react(profile);
 			});
-			// One that goes on for a player who is back is no load.
+			// A session that is resumed for a rejoining player does not count as a load.
 			if (!seen.has(profile)) ledger.edits.loaded({ server, key, ids: idsOf(data), since: joinedAt.get(key)! });
 			seen.add(profile);
 		});
@@ -92,7 +92,7 @@ export class PetShop {
 		if (player !== undefined) this.server.leave(player);
 	}
 
-	/** Handles a click in a thread of its own, as Roblox does. */
+	/** Handles a click in its own thread, as Roblox does. */
 	public click(handler: () => void): void {
 		this.server.spawn(() => {
 			this.running += 1;
@@ -107,7 +107,7 @@ export class PetShop {
 		this.edit(profile, this.ledger.move(act, profile.key, { coins: -PET_PRICE, gains: act.id }));
 	}
 
-	/** Two plain edits. Every third gift follows a failed payment, and is made inside an edit of the giver. */
+	/** Makes a gift with two plain edits. Every third follows a failed payment, and is nested in the giver's edit. */
 	public give(giver: Profile<Purse>, getter: Profile<Purse> | LocklessProfile<Purse>, addsFirst: boolean): void {
 		if (!hasGift(giver.data)) return;
 		const act = this.ledger.begin("gift", this.server, false);
@@ -132,14 +132,14 @@ export class PetShop {
 		error("too poor");
 	}
 
-	/** The game itself pays into the guild. Yields. */
+	/** Pays a coin into the guild from the game itself, and saves it. Yields. */
 	public sponsor(): void {
 		const act = this.ledger.begin("prize", this.server, false);
 		this.edit(this.guild, this.ledger.move(act, GUILD, { coins: 1 }));
 		if (this.guild.save().success) this.ledger.edits.confirmed(GUILD, [act.id]);
 	}
 
-	/** One round of the paying loop. */
+	/** Pays every player a wage of one coin. */
 	public payAll(): void {
 		const { server, ledger } = this;
 		for (const player of server.players()) {
@@ -177,7 +177,7 @@ export class PetShop {
 		this.tell(act, answer);
 	}
 
-	/** A transaction. A user id as `getter` is reached by `ctx.send`. Yields. */
+	/** Makes a gift in a transaction. If `getter` is a user id, it uses `ctx.send`. Yields. */
 	public transfer(
 		kind: string,
 		giver: Transactable<Purse>,
@@ -214,7 +214,7 @@ export class PetShop {
 		this.askFor(act);
 	}
 
-	/** Roblox asks whether a purchase is granted. Yields. */
+	/** Calls `ProcessReceipt` for a purchase, as Roblox does. Yields. */
 	public askFor(act: Act): void {
 		const receipt = { PurchaseId: `${act.id}`, ProductId: PRODUCT, PlayerId: userOf(act.moves[0].key) };
 		const isGranted = this.processReceipt(receipt as ReceiptInfo) === Enum.ProductPurchaseDecision.PurchaseGranted;
@@ -225,7 +225,7 @@ export class PetShop {
 		this.ledger.count("purchase committed");
 	}
 
-	/** An `onChanged` handler that now and then saves, or begins a transaction. Yields. */
+	/** An `onChanged` handler that sometimes saves, or begins a transaction. Yields. */
 	private react(profile: Profile<Purse>): void {
 		const turn = ++this.changes % 12;
 		const other = this.profileOf(PLAYERS[userOf(profile.key) % PLAYERS.size()]);
@@ -235,7 +235,7 @@ export class PetShop {
 		this.running -= 1;
 	}
 
-	/** The newest pet, which a commit may just have brought, or else coins. */
+	/** Returns both halves of a gift: of the newest pet, which a commit may just have added, or else of coins. */
 	private handOver(act: Act, { pets }: DeepReadonly<Purse>, from: string, to: string): [Move, Move] {
 		const pet = pets[pets.size() - 1] as number | undefined;
 		const coins = pet === undefined ? GIFT_COINS : 0;
@@ -257,7 +257,7 @@ export class PetShop {
 		});
 	}
 
-	/** Every other act changes its draft through helpers that know only the profile. */
+	/** Applies a move. For odd acts, it changes the draft through nested calls on the profile, as helpers would. */
 	private applyTo(profile: Transactable<Purse>, draft: Purse, move: Move): void {
 		if (profile === this.guild || move.act % 2 === 0) {
 			apply(draft, move);

@@ -5,9 +5,9 @@ export interface Purse {
 	coins: number;
 	/** Each pet is in one purse. */
 	pets: Array<number>;
-	/** One for each coin that the paying loop has added, numbered below 0. */
+	/** The ids of the wages that it has received, one coin each. They are negative. */
 	wages: Array<number>;
-	/** The numbers of the acts that have changed it, so that the judge can name the one that tore. */
+	/** The ids of the acts that have changed it, so that a check can name one that is only half stored. */
 	acts: Array<number>;
 }
 
@@ -23,17 +23,17 @@ export const NEW_PURSE: Purse = { coins: 100, pets: [], wages: [], acts: [] };
 export const PURSES = "Purses";
 export const GUILD = "Guild_1";
 export const PLAYERS = [1, 2, 3, 4];
-/** Gets parcels, and does not play. */
+/** A user who receives parcels, but does not play. */
 export const ABSENT = 5;
-/** A message that only the last server knows, so that it fills an inbox until then. */
+/** A message that only the last server defines, so that it fills an inbox until then. */
 export const JUNK = "junk";
 
-/** The edits and commits that a purse has. */
+/** Returns the ids of the edits and commits that a purse has. */
 export function idsOf({ acts, wages }: DeepReadonly<Purse>): ReadonlyArray<number> {
 	return [...acts, ...wages];
 }
 
-/** Checks nothing, like the code of a game that has looked at `profile.data` before. */
+/** Applies a move without checks, like game code that has already checked `profile.data`. */
 export function apply(data: Purse, { act, coins, gains, loses }: Move): void {
 	data.coins += coins;
 	if (loses !== undefined && data.pets.includes(loses)) data.pets.remove(data.pets.indexOf(loses));

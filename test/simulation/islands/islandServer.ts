@@ -89,7 +89,7 @@ export class IslandServer {
 		loading.delete(key);
 		if (!loaded.success) return this.leave(key);
 		const profile = loaded.value;
-		// A session whose release had failed continues, which is no load.
+		// A session that is resumed after a failed release does not count as a load.
 		if (profile !== this.profiles.get(key)) {
 			shared.judge.loaded({ server, key, ids: idsOf(profile.data as Data), since });
 			this.listenTo(profile);
@@ -161,7 +161,8 @@ export class IslandServer {
 			shared.judge.toldLost(server, profile.key);
 		});
 		profile.onReleasing(() => {
-			// A stuck commit can delay the handler until after Baton's deadline, while the game's own callback still runs.
+			// A stuck commit can delay the handler until after Baton's deadline, while the game's own callback still
+			// runs.
 			if (!this.edit(GUILD) && !this.isShutDown)
 				shared.findings.broken(GUILD, `closed before the handler of ${profile.key} ran`);
 		});

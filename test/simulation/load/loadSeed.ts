@@ -49,7 +49,7 @@ function checkBrownout(findings: Findings, plan: BrownoutCase, pace: "calm" | "b
 export function playLoadSeed(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("load");
 	const pick = <T extends defined>(list: ReadonlyArray<T>): T => list[random.integer(0, list.size() - 1)];
-	// The targets are for one call a write, and `older` takes three.
+	// The targets assume one call per write, and `older` takes up to three.
 	const world = drawWorld({ seed, profile: pick(["near", "live"] as const), switches: { updateBase: "newest" } });
 	const findings = new Findings(world);
 	const event = pick(["crash", "crash", "shutdown"] as const);

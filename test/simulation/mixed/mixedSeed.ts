@@ -4,7 +4,10 @@ import { Findings, SideReport } from "../common/sideGame";
 import { SCENES } from "./scenes";
 import { Town } from "./town";
 
-/** A drop-in beside a driver, with gifts across them, mail, trades, transactions and escrows. Seeds take the scenes in turn. */
+/**
+ * Plays a drop-in beside a driver, with transfers between them, messages, trades, transactions and escrows. Seeds take
+ * the scenes in turn.
+ */
 export function playMixed(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("mixed");
 	const [name, play] = SCENES[seed % SCENES.size()];

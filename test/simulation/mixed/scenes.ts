@@ -32,7 +32,7 @@ function click(shop: Shop, random: SeededRandom, what: Click, users: ReadonlyArr
 	if (shop.server.alive) shop.server.spawn(actions[what]);
 }
 
-/** The players of a server click, at most `pace` seconds apart, until the result is called. Does not yield. */
+/** Makes a server's players click at most `pace` seconds apart. Returns a function that stops them. Does not yield. */
 function keepClicking(
 	shop: Shop,
 	random: SeededRandom,
@@ -50,7 +50,7 @@ function keepClicking(
 	return () => (isOver = true);
 }
 
-/** The same for so many seconds. Yields. */
+/** Like {@link keepClicking}, for `seconds`. Yields. */
 function play(shop: Shop, random: SeededRandom, clicks: ReadonlyArray<Click>, pace: number, seconds: number): void {
 	const stop = keepClicking(shop, random, clicks, pace);
 	shop.server.world.wait(seconds);
@@ -64,7 +64,7 @@ function maybeEnd({ server }: Shop, random: SeededRandom): void {
 		server.shutdown({ order: pick(random, ["removingFirst", "closeFirst", "closeOnly"] as const) });
 }
 
-/** Everything at once on two servers, in any weather, while players change between them. */
+/** All kinds of actions on two servers, often with random faults, while players move between them. */
 function rush(town: Town, random: SeededRandom): void {
 	const shops = [town.open(USERS), town.open([])];
 	const seconds = random.between(10, 50);
@@ -85,7 +85,7 @@ function rush(town: Town, random: SeededRandom): void {
 	maybeEnd(shops[0], random);
 }
 
-/** The data stores, or one record, fail while commits are under way, and the server may end before they are back. */
+/** DataStore calls fail during commits, for all keys or for one. The server may end before the outage does. */
 function outage(town: Town, random: SeededRandom): void {
 	const shop = town.open(USERS);
 	const clicks = [...EDITS, ...EDITS, ...COMMITS];
@@ -108,7 +108,10 @@ function largeKey(town: Town, random: SeededRandom): void {
 	for (const stop of stops) stop();
 }
 
-/** A holder cannot save, and loses MemoryStore until it seems dead. Then it beats again, while the taker's writes fail or wait. */
+/**
+ * A holder cannot save, and loses MemoryStore until it seems to have crashed. Its heartbeats then resume, while the
+ * writes of the server that is taking its lock fail or are delayed.
+ */
 function seemsDead(town: Town, random: SeededRandom): void {
 	const { world } = town;
 	const [holder, taker] = [town.open([1, 2]), town.open([])];
@@ -134,7 +137,10 @@ function seemsDead(town: Town, random: SeededRandom): void {
 	stop();
 }
 
-/** One trade of the drop-in, with nothing on top. A record fails for long, or another server takes it from a frozen holder. */
+/**
+ * One trade of the drop-in, with no dependent edits. One record's calls fail for a long time, or another server takes
+ * its lock from the frozen holder.
+ */
 function lastTrade(town: Town, random: SeededRandom): void {
 	const { world } = town;
 	const [holder, taker] = [town.open([1, 2]), town.open([])];
@@ -155,7 +161,7 @@ function lastTrade(town: Town, random: SeededRandom): void {
 	if (!freezes) town.expectCommitted();
 }
 
-/** Long enough for the saves that come by the clock: with tails, without them, and while MemoryStore is down. */
+/** A visit that is long enough for autosaves: with the log, without it, and while MemoryStore is down. */
 function longVisit(town: Town, random: SeededRandom): void {
 	const { world } = town;
 	const shop = town.open(USERS.filter((user) => user <= 2));
@@ -167,7 +173,7 @@ function longVisit(town: Town, random: SeededRandom): void {
 	maybeEnd(shop, random);
 }
 
-/** What a mixed game can be about. Each yields until it is played. */
+/** The scenes of the mixed game. Each yields until it is over. */
 export const SCENES: ReadonlyArray<readonly [name: string, play: (town: Town, random: SeededRandom) => void]> = [
 	["a rush", rush],
 	["a rush", rush],

@@ -26,7 +26,10 @@ interface Guest {
 	pets?: Profile<Data>;
 }
 
-/** A server of a game that is halfway through its move to Baton. Call its methods on that server, but for `join` and `leave`. */
+/**
+ * A server of a game that is halfway through its move to Baton. Call its methods on that server, except for `join` and
+ * `leave`.
+ */
 export class Shop {
 	public readonly guilds: DataDriver<Data>;
 	private readonly api: Api;
@@ -78,7 +81,7 @@ export class Shop {
 		});
 	}
 
-	/** Does nothing for a user who is here. */
+	/** Does nothing if the user is already here. */
 	public join(user: number): void {
 		const { server, guests } = this;
 		if (guests.has(user) || !server.alive || server.closing) return;
@@ -92,7 +95,7 @@ export class Shop {
 			const answer = this.driver.waitForProfile(guest.player);
 			if (!answer.success) return;
 			guest.pets = answer.value;
-			// One that goes on for a player who is back is no load.
+			// A session that is resumed for a rejoining player does not count as a load.
 			if (!this.profiles.has(guest.pets)) loaded("pets", guest.pets.data as Data);
 			this.profiles.add(guest.pets);
 		});
@@ -111,19 +114,19 @@ export class Shop {
 		if (guest !== undefined && this.server.alive) this.server.leave(guest.player);
 	}
 
-	/** Whether the user can play here with that side. */
+	/** Returns true if the user's profile of that side is active here. */
 	public has(user: number, side: Side): boolean {
 		const guest = this.guests.get(user);
 		return side === "pets" ? guest?.pets?.active === true : guest?.coins?.profile.IsActive() === true;
 	}
 
-	/** What a load has given, with all that was played since. */
+	/** Returns the ids in the user's current data: those that were loaded, and those of all edits since. */
 	public idsOf(user: number, side: Side): ReadonlyArray<string> {
 		const { coins, pets } = this.guests.get(user)!;
 		return idsOf(side === "coins" ? coins!.profile.Data : (pets!.data as Data));
 	}
 
-	/** One plain edit. Returns whether it was made. */
+	/** Makes one plain edit. Returns false if the profile is not active. */
 	public earn(user: number, side: Side): boolean {
 		if (!this.has(user, side)) return false;
 		const { coins, pets } = this.guests.get(user)!;
@@ -134,12 +137,12 @@ export class Shop {
 		return true;
 	}
 
-	/** Two edits without a yield: a gift, or for one user a purchase. */
+	/** Makes a transfer: two edits without a yield. It is a gift between two users, or a purchase for one. */
 	public give(from: number, fromSide: Side, to: number, toSide: Side): void {
 		if (this.has(to, toSide) && this.earn(from, fromSide)) this.earn(to, toSide);
 	}
 
-	/** Takes something away, and mails it in the same frame. Yields. */
+	/** Edits the sender, and sends a message in the same frame. Yields. */
 	public mail(from: number, to: number, side: Side): void {
 		if (!this.earn(from, side)) return;
 		const { edits } = this.town;
@@ -150,7 +153,7 @@ export class Shop {
 		if (isAnswered && isSent) edits.confirmed(key, [id]);
 	}
 
-	/** The same inside `TradeAsync`, so that both records get the deal or neither. Yields. */
+	/** Like {@link mail}, but inside `TradeAsync`, so that both records get the deal or neither does. Yields. */
 	public mailInTrade(from: number, to: number): void {
 		if (!this.has(from, "coins")) return;
 		const [sender, key] = [this.guests.get(from)!.coins!, keyOfSide(to, "coins")];
@@ -197,14 +200,17 @@ export class Shop {
 		);
 	}
 
-	/** The same by an escrow. Yields. */
+	/** Pays into the guild by an escrow. Yields. */
 	public payByEscrow(user: number): void {
 		if (!this.has(user, "pets")) return;
 		const pets = this.guests.get(user)!.pets!;
 		this.deposit.run(pets, GUILD, { id: this.town.newId("escrow"), key: pets.key });
 	}
 
-	/** `call` gets the function that makes the outcome. The drop-in answers only whether that is known to be stored. */
+	/**
+	 * Runs and records a commit. `call` gets the function that applies its changes. The drop-in returns only whether
+	 * the commit is known to be stored.
+	 */
 	private commit(
 		keys: ReadonlyArray<string>,
 		call: (show: (...all: Array<Data>) => void, id: string) => Result<unknown> | boolean,

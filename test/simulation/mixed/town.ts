@@ -7,9 +7,9 @@ import { Findings } from "../common/sideGame";
 import { GUILD, GUILDS, keyOfSide, PETS, Shop, Side } from "./shop";
 
 export const SIDES: ReadonlyArray<Side> = ["coins", "pets"];
-/** A write that hangs, and its pause. */
+/** The longest that a write hangs, plus the pause before its retry. */
 const SETTLE_SECONDS = 70;
-/** Three autosaves of ProfileService. */
+/** Covers three autosaves of ProfileService. */
 const MAIL_SECONDS = 100;
 
 export interface TownOptions {
@@ -18,7 +18,7 @@ export interface TownOptions {
 	readonly hasTails: boolean;
 }
 
-/** A trade or transaction, and what its call has answered. */
+/** A trade or transaction, and the result of its call. */
 interface Deal {
 	readonly id: string;
 	readonly keys: ReadonlyArray<string>;
@@ -31,7 +31,7 @@ export class Town {
 	public readonly edits: Judge;
 	public readonly shops = new Array<Shop>();
 	private readonly users = new Set<number>();
-	/** Whether a deal has a message, which takes effect only some saves after its recipient has joined. */
+	/** True if a deal has a message, which is applied only a few saves after its recipient has joined. */
 	private awaitsMail = false;
 	private readonly deals = new Array<Deal>();
 	private ids = 0;
@@ -54,19 +54,19 @@ export class Town {
 		return deal;
 	}
 
-	/** No other server has been in the way of any deal so far, and none has a time limit. */
+	/** Checks that all deals so far have committed. They have no time limit, so only another server may abort one. */
 	public expectCommitted(): void {
 		for (const { id, keys, told } of this.deals)
 			if (told !== "committed") this.findings.broken(keys[0], `${id} is not committed after its outage`);
 	}
 
-	/** A deal sends this user a message, so the user joins at the end. */
+	/** Call this when a deal sends this user a message, so that the user joins at the end. */
 	public expectMail(user: number): void {
 		this.users.add(user);
 		this.awaitsMail = true;
 	}
 
-	/** Gives the guild's record so many bytes that nobody changes. */
+	/** Pads the guild's record with this many bytes, which never change. */
 	public fillGuild(bytes: number): void {
 		const Data = { ...template(), ballast: "x".rep(bytes) };
 		this.world.store(GUILDS).set(GUILD, { Data, Meta: { Turn: 1, Migrations: [] } });
@@ -89,7 +89,7 @@ export class Town {
 		return shop;
 	}
 
-	/** Everything works again, the servers close, and everybody joins a new one. Then all is judged. Yields. */
+	/** Ends the faults, shuts the servers down, joins all users to a new one, and checks what it loads. Yields. */
 	public finish(): void {
 		const { world, findings } = this;
 		endFaults(world);

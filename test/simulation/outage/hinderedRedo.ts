@@ -13,7 +13,7 @@ interface Wallet {
 
 const [ANN, BOB, CAT] = [1, 2, 3];
 const [WALLETS, BANKS] = ["Wallets", "Banks"];
-/** Any running server has swept a crashed one by then. */
+/** Within this time, a running server has swept any crashed one. */
 const SWEPT_SECONDS = 1800;
 
 /** A server with drivers for these stores. */
@@ -73,7 +73,10 @@ function leaveRedo(world: World, needsBank: boolean): void {
 	server.crash();
 }
 
-/** A redo record meets a server that cannot apply it, at least not at once. Yields. Throws if the redo record is given up. */
+/**
+ * Leaves a redo record to a server that cannot replay it, at least at first. Throws if the redo record is abandoned.
+ * Yields.
+ */
 export function playHinderedRedo(world: World, hindrance: Hindrance): void {
 	const { random, faults } = world;
 	leaveRedo(world, hindrance === "a lobby without a driver" || random.chance(0.5));

@@ -9,12 +9,12 @@ import { HINDRANCES, playHinderedRedo } from "./hinderedRedo";
 
 const ENDS: ReadonlyArray<OutageEvent> = ["crash", "shutdown"];
 /**
- * The longest wait after an outage that ends during a shutdown. The server may end while it still retries a commit, and that
- * commit's players then wait as after a crash.
+ * The longest wait after an outage that ends during a shutdown. The server may end while it is still retrying a commit,
+ * whose players then wait as they would after a crash.
  */
 const CLOSING_WAIT_SECONDS = 30;
 
-/** The troubles that have targets. A crash in the first seconds of a MemoryStore outage has none. */
+/** The outages that have targets. A crash in the first seconds of a MemoryStore outage has none. */
 const TROUBLES: ReadonlyArray<readonly [trouble: Trouble, events: ReadonlyArray<OutageEvent>, leastSeconds: number]> = [
 	["MemoryStore down", ["crash"], 12],
 	["MemoryStore hangs", ["crash"], 12],
@@ -28,11 +28,14 @@ const TROUBLES: ReadonlyArray<readonly [trouble: Trouble, events: ReadonlyArray<
 	["MessagingService down", ["hop"], 1],
 ];
 
-/** Plays the pet game of `npm run bench -- --outages` on a small server, or a redo record that its next server cannot apply. */
+/**
+ * Plays the pet game of `npm run bench -- --outages` on a small server, or a redo record that the next server cannot
+ * replay.
+ */
 export function playOutageSeed(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("outage");
 	const pick = <T extends defined>(list: ReadonlyArray<T>): T => list[random.integer(0, list.size() - 1)];
-	// The targets are for one call a write, and `older` takes three.
+	// The targets assume one call per write, and `older` takes up to three.
 	const world = drawWorld({ seed, profile: "near", switches: { updateBase: "newest" } });
 	const findings = new Findings(world);
 	if (random.chance(0.25)) {
@@ -54,7 +57,7 @@ export function playOutageSeed(seed: number): SideReport {
 	const open = PET_STORES[library];
 	const healsAtEvent = trouble === "MemoryStore down" && random.chance(0.5);
 	const healthySeconds = random.between(15, 90);
-	// An outage may also end while the server still closes. Its last second is an exception.
+	// An outage may also end during the shutdown, but not in its last second, for which the targets do not hold.
 	const outageEndSeconds = plan.event === "shutdown" && random.chance(0.5) ? random.between(20, 26.5) : undefined;
 	const setup = { first: open, second: open, pets: 20, healthySeconds, healsAtEvent, outageEndSeconds };
 	const targets = targetsOf(plan, library === "Drop-in");

@@ -1,10 +1,10 @@
 import type { SeededRandom } from "../../../kit/cloud/random";
 import type { Bounds, Strain } from "./strainedSeed";
 
-/** One steady condition, with the bounds that the manual promises for it. */
+/** One steady condition, with the bounds that the docs promise for it. */
 export interface Scenario extends Bounds {
 	readonly name: string;
-	/** Draws what differs from a healthy server with a few players. */
+	/** Draws the settings that differ from a healthy server with a few players. */
 	readonly draw: (random: SeededRandom) => Partial<Strain>;
 	/** The longest time from the start of the condition to the hop and the crash. Default 20. */
 	readonly playSeconds?: number;

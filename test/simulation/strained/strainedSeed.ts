@@ -17,42 +17,42 @@ import { Findings, SideReport } from "../common/sideGame";
 import { drawWorld } from "../common/platforms";
 
 interface Plot {
-	/** When its owner last played. */
+	/** The time of its owner's last edit. */
 	readonly at: number;
 	readonly building: string;
 	/** The rounds that its owner has played. */
 	readonly rounds: ReadonlyArray<number>;
 }
 
-/** How services are strained. Seconds are 0 where one is not late. */
+/** The condition of the services, and the server's load. A delay of 0 seconds means that a service is not late. */
 export interface Strain {
 	readonly memorySeconds: number;
 	readonly storeSeconds: number;
 	readonly stage: "arrive" | "respond";
-	/** The shares of MemoryStore's calls that are late, and that are throttled. */
+	/** The share of MemoryStore calls that are late, and the share that are throttled. */
 	readonly lateShare: number;
 	readonly throttledShare: number;
 	readonly isFull: boolean;
 	readonly players: number;
-	/** What each player keeps changing, in bytes. */
+	/** How many bytes each player keeps changing. */
 	readonly bytes: number;
-	/** Whether the players come back to a server that starts after the crash. */
+	/** Whether the players rejoin on a server that starts after the crash. */
 	readonly isFresh: boolean;
-	/** The service whose calls all fail. DataStores return at the crash, since nobody can join without them. */
+	/** The service whose calls all fail. A DataStore outage ends at the crash, since nobody can join during it. */
 	readonly outage?: ServiceName;
 	/** Whether two of the players keep trading. */
 	readonly trades?: boolean;
-	/** By default one more player changes servers before the crash, and the old server does not see that player leave. */
+	/** By default, one more player changes servers before the crash, without leaving the old server. */
 	readonly hop?: "none";
 }
 
-/** What the players of a strained server are promised, in seconds. */
+/** The guarantees for the players of a strained server, in seconds. */
 export interface Bounds {
 	/** The most progress that the crash may lose. */
 	readonly lossSeconds: number;
 	/** The longest wait for a profile, after a hop or the crash. */
 	readonly joinSeconds: number;
-	/** If set, the server must warn of its log within this time from the start of the strain. */
+	/** If set, the server must warn that its log is failing within this time from the start of the strain. */
 	readonly warnSeconds?: number;
 }
 
@@ -61,11 +61,11 @@ const REJOIN_SECONDS = 3;
 const PLAY_SECONDS = 0.5;
 const TRADE_PAUSE_SECONDS = 3;
 
-/** An attached server, whose players rejoin until they are in. */
+/** A server with an attached driver, whose players rejoin until their profiles load. */
 class Place {
 	public readonly server: Server;
 	public readonly profiles = new Map<number, Profile<Plot>>();
-	/** By user: the time of the last round in the loaded data. */
+	/** For each user, the time of the last round in the loaded data. */
 	public readonly arrivals = new Map<number, number>();
 	public readonly metrics = new Array<string>();
 	private readonly driver: DataDriver<Plot>;
@@ -105,7 +105,7 @@ class Place {
 		});
 	}
 
-	/** Users 1 and 2 swap their buildings. Call it on this server. Yields. */
+	/** Swaps the buildings of users 1 and 2 in a trade. Call it on this server. Yields. */
 	public swap(): void {
 		const { commits } = this.edits;
 		const [a, b] = [this.profiles.get(1)!, this.profiles.get(2)!];
@@ -149,7 +149,7 @@ function begin(world: World, strain: Strain): void {
 	if (strain.outage !== undefined) world.faults.add({ service: strain.outage, effect: "failBefore" });
 }
 
-/** Under strain, one player changes servers, and then the first server crashes. Yields. */
+/** Plays under a strain: one player changes servers, and then the first server crashes. Yields. */
 function playStrain(findings: Findings, strain: Strain, bounds: Bounds, playSeconds: number): void {
 	const { world } = findings;
 	const edits = new Judge(world, { stores: [PLOTS], idsOf: ({ rounds }: Plot) => rounds }, findings);
@@ -204,17 +204,17 @@ function playStrain(findings: Findings, strain: Strain, bounds: Bounds, playSeco
 	const taker = strain.isFresh ? new Place(world, edits) : other;
 	join(taker, users);
 	edits.finish();
-	// Progress is lost from the round after the last one that came back.
+	// The loss counts from the first round that was not recovered.
 	const lost = crashedAt - PLAY_SECONDS - math.min(...users.map((user) => taker.arrivals.get(user)!));
 	assert(lost <= bounds.lossSeconds, `${lost} s of progress are lost, and ${bounds.lossSeconds} s are allowed`);
-	// A crash at any other moment must have kept the bound too.
+	// A crash at any other moment must also have stayed within the bound.
 	const late = edits.trail.edits.find(
 		({ at, landed }) => math.min(landed?.sentAt ?? crashedAt, crashedAt) - at > bounds.lossSeconds,
 	);
 	if (late !== undefined) findings.broken(late.key, `${describe(late)} is in no write for ${bounds.lossSeconds} s`);
 }
 
-/** The same in a spec's world. Throws if a rule is broken. Yields. */
+/** Like {@link playStrain}, in a spec's world. Throws if a rule is broken. Yields. */
 export function playUnderStrain(world: World, strain: Strain, bounds: Bounds, playSeconds: number): void {
 	const findings = new Findings(world);
 	playStrain(findings, strain, bounds, playSeconds);
@@ -226,7 +226,7 @@ export function playStrained(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("strained");
 	const scenario = SCENARIOS[random.integer(0, SCENARIOS.size() - 1)];
 	const strain = { ...drawHealthy(random), ...scenario.draw(random) };
-	// Its bounds are for one slow call a write, and `older` takes three.
+	// The bounds assume one slow call per write, and `older` takes up to three.
 	const world = drawWorld({ seed, profile: "live", maxSeconds: 2000, switches: { updateBase: "newest" } });
 	const drawn = [...(strain as object as Map<string, unknown>)].map(([name, value]) => `${name} ${value}`).sort();
 	const findings = new Findings(world);
