@@ -1,7 +1,9 @@
 import { defineConfig } from "vitepress";
+import { PAGES } from "../../tools/docs/referenceEntries.ts";
 import { groupCode } from "./codeGroups.mts";
 import { writeForwards } from "./forwards.ts";
 import { writeLlmsText } from "./llms.ts";
+import { SEARCH } from "./search.ts";
 import { labelTables } from "./tableLabels.ts";
 
 const MANUAL = [
@@ -72,7 +74,6 @@ const MANUAL = [
 		text: "Look up",
 		items: [
 			{ text: "Reference", link: "/reference" },
-			{ text: "API", link: "/api/" },
 			{ text: "Quotas and sizes", link: "/guarantees" },
 			{ text: "Troubleshooting", link: "/troubleshooting" },
 			{ text: "Warnings", link: "/warnings" },
@@ -85,8 +86,20 @@ const MANUAL = [
 	{ text: "For maintainers", items: [{ text: "Internals", link: "/internals/" }] },
 ];
 
+const BACK = { text: "Back to the manual", link: "/getting-started" };
+
+const REFERENCE = {
+	text: "Reference",
+	items: [
+		{ text: "Overview", link: "/reference" },
+		...Object.entries(PAGES).map(([name, { title }]) => ({ text: title, link: `/reference/${name}` })),
+		{ text: "Types", link: "/reference/types" },
+		{ text: "TypeScript API", link: "/api/" },
+	],
+};
+
 const INTERNALS = [
-	{ text: "Back to the manual", link: "/getting-started" },
+	BACK,
 	{
 		text: "Internals",
 		items: [
@@ -126,33 +139,22 @@ export default defineConfig({
 	markdown: { config: (markdown) => markdown.use(groupCode).use(labelTables) },
 	// A signpost for readers of the repository. The site forwards that address.
 	srcExclude: ["live-check.md"],
-	// GitHub would show front matter as a table, so the home page has none.
-	transformPageData: ({ relativePath }) =>
-		relativePath === "index.md" ? { frontmatter: { layout: "home", pageClass: "home" } } : undefined,
+	// GitHub would show front matter as a table, so the pages have none.
+	transformPageData: ({ relativePath }) => {
+		if (relativePath === "index.md") return { frontmatter: { layout: "home", pageClass: "home" } };
+		return relativePath.startsWith("reference/") ? { frontmatter: { outline: [2, 3] } } : undefined;
+	},
 	buildEnd: (site) => {
 		writeForwards(site.outDir);
-		writeLlmsText(site, MANUAL, url);
+		writeLlmsText(site, [...MANUAL, REFERENCE], url);
 	},
 	themeConfig: {
-		search: {
-			provider: "local",
-			options: {
-				miniSearch: {
-					searchOptions: {
-						// Fuzzy matching would find "callback" for "rollback".
-						fuzzy: false,
-						// Rank the guides above generated pages and internals, which repeat the same words many times.
-						boostDocument: (id) =>
-							/\/(api\/|internals\/|reference\.|warnings\.)/.test(String(id)) ? 0.2 : 1,
-					},
-				},
-			},
-		},
+		search: { provider: "local", options: { miniSearch: SEARCH } },
 		nav: [
 			{ text: "Guide", link: "/getting-started" },
-			{ text: "API", link: "/api/" },
+			{ text: "Reference", link: "/reference", activeMatch: "^/(reference|api/)" },
 			...(host && repository ? [{ text: "Repository", link: `${host}/${repository}` }] : []),
 		],
-		sidebar: { "/internals/": INTERNALS, "/": MANUAL },
+		sidebar: { "/internals/": INTERNALS, "/reference": [BACK, REFERENCE], "/api/": [BACK, REFERENCE], "/": MANUAL },
 	},
 });

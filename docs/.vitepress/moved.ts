@@ -1,3 +1,5 @@
+import MOVED_ENTRIES from "./movedEntries.json";
+
 /** Pages that a release had, and where each is now. Addresses are from the site's root, without an extension. */
 export const MOVED_PAGES: Readonly<Record<string, string>> = {
 	architecture: "internals/architecture",
@@ -20,7 +22,7 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
 const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"backends#http": "internals/names#the-http-contract",
 	"backends#studio": "ship#studio",
-	"chaos#other-fields-of-the-module": "reference#chaos-module",
+	"chaos#other-fields-of-the-module": "reference/chaos#chaos-module",
 	"chaos#the-tally": "chaos#the-summary",
 	"cloud#the-story": "internals/cloud#the-scenarios",
 	"cost#a-busy-server": "internals/benchmarks#a-busy-server",
@@ -84,9 +86,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"reach#refused-messages": "reach#rejected-messages",
 	"receipts#bindreceipthandler": "recipes#bindreceipthandler",
 	"recipes#monitoring-with-alerts": "monitoring#pause-trading-and-send-an-alert",
-	"reference#custom-wiring": "reference#driver-options",
 	"reference#metrics": "monitoring#metrics",
-	"reference#the-kit": "reference#test-kit",
 	"sessions#the-lock": "internals/protocol#writes-of-one-session",
 	"ship#what-your-players-get": "ship#guarantees",
 	"support#erase": "support#gdpr-erasure",
@@ -99,7 +99,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"trades#trade-or-transaction": "transactions#trade-or-transaction",
 	"trades#waits-and-bounds": "during-commits#if-the-datastore-fails",
 	"transactions#how-it-may-end": "transactions#results",
-	"transactions#settings": "reference#transaction-options",
+	"transactions#settings": "reference/trades#transaction-options",
 	"transactions#when-it-is-interrupted": "internals/recovery#transactions",
 	"troubleshooting#studio": "warnings#studio",
 	"troubleshooting#warnings": "warnings",
@@ -111,6 +111,8 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"upgrading#stored-formats": "internals/names#earlier-releases",
 	"upgrading#the-option-api": "upgrading#the-api-option",
 	"values#check-the-data": "values#validate-the-data",
+	// Up to 0.6.0, the reference was one page.
+	...Object.fromEntries(Object.entries(MOVED_ENTRIES).map(([from, to]) => [`reference#${from}`, `reference/${to}`])),
 };
 
 /** Where `page` or `page#section` is now: the same address, unless it has moved. */

@@ -181,18 +181,22 @@ export function editedTogether(
 const wrapped = setmetatable(new Map<Callback, Edit>(), { __mode: "kv" });
 
 /**
+ * `Then` for the function of a trade or transaction, and otherwise `Else`. TypeScript infers the return type `R` from the
+ * call that receives the function, and only those two calls accept false, which cancels.
+ */
+type IfTrade<R, Then, Else> = false extends R ? Then : Else;
+
+/**
  * Lets the function of a trade, message, receipt or `driver.transaction` change its data in place, like `profile.edit`.
  * Pass the result directly to that call. Returning false cancels a trade or transaction, and returning
  * `NotProcessedYet` before any change declines a receipt. Another value that looks like a cancel causes a warning, and
  * with `strict` it can fail the call. Does not yield. Throws if an argument is invalid.
  */
 export function editing<D, M = defined | void, R = D>(
-	change: (data: Draft<D>, second: false extends R ? NoInfer<Draft<D>> : M) => unknown,
+	change: (data: Draft<D>, second: IfTrade<R, NoInfer<Draft<D>>, M>) => unknown,
 	path?: EditPath,
-): (data: D | NoInfer<DeepReadonly<D>>, second: M | NoInfer<false extends R ? DeepReadonly<D> : never>) => R {
+): (data: D | NoInfer<DeepReadonly<D>>, second: M | NoInfer<IfTrade<R, DeepReadonly<D>, never>>) => R {
 	checkDot(change, "Baton.editing");
-	// TypeScript infers the return type `R` from the call that receives this function. `R` includes false, which
-	// cancels, only for a trade or transaction.
 	const edit = readEdit("editing", change, path);
 	const update = (data: unknown, second: unknown): R =>
 		edited(edit, data, { second, onResult: checkEditResult }) as R;

@@ -65,12 +65,13 @@ type ReturnNewDataOrWrapInEditing<T extends object> = (
 ) => TradeChange<T>;
 
 /**
- * Changes two players' data atomically: both get what `mutate` returns, or neither changes, even if the server crashes.
- * Both profiles must be open on this server and belong to the same driver.
+ * Changes two players' data atomically: both change or neither does, even if the server crashes. Both profiles must be
+ * open on this server and belong to the same driver.
  *
- * `mutate` receives both players' data, and returns their new data or false to cancel. It must not yield. It may call
- * `edit`, `update`, `increment` and `set` of these profiles only if it is wrapped in `editing`. Its edits of other
- * profiles become part of the trade. If it throws, `trade` throws the same error and nothing is written.
+ * Wrap `mutate` in `editing`, and it changes a writable copy of each player's data in place. Without `editing`, it
+ * receives frozen data and must return the new data of both, and may not call `edit`, `update`, `increment` or `set` of
+ * these profiles. Either way, it returns false to cancel, and must not yield. Its edits of other profiles become part of
+ * the trade. If it throws, `trade` throws the same error and nothing is written.
  *
  * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
  * trade is stored: usually one to three seconds, or for a whole outage if there are edits on top. It may first wait up

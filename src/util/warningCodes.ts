@@ -201,7 +201,7 @@ const GAME_CODE = {
 const SESSIONS = {
 	/**
 	 * A profile could not be loaded. Its record is unchanged.
-	 * @fix Look up the type under [Errors](reference.md#errors).
+	 * @fix Look up the type under [Errors](reference/errors.md#errors).
 	 */
 	load_failed: "error",
 	/**

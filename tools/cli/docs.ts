@@ -1,16 +1,17 @@
 import { writeFileSync } from "node:fs";
-import { generateReferencePage, REFERENCE_PAGE } from "../docs/reference.ts";
+import { generateReference } from "../docs/reference.ts";
 import { buildSite, serveSite } from "../docs/site.ts";
 import { generateWarningsPage, WARNINGS_PAGE } from "../docs/warnings.ts";
 import { textOf } from "../lib/failure.ts";
 import { print } from "../lib/report.ts";
+import { fromRoot } from "../lib/root.ts";
 import { readArguments } from "../lib/usage.ts";
 import { runTestFile } from "../suite/run.ts";
 
 const USAGE = `npm run docs              builds the manual as a site, with the API reference and the playground
 npm run docs -- --serve   also serves it on this computer, until Ctrl+C
 npm run docs -- --check   also tests its search, tabs and redirects in Chromium
-npm run docs -- --write   only generates docs/reference.md and docs/warnings.md from the source`;
+npm run docs -- --write   only generates the reference and docs/warnings.md from the source`;
 
 const { values } = readArguments(USAGE, process.argv.slice(2), {
 	serve: { type: "boolean" },
@@ -20,7 +21,7 @@ const { values } = readArguments(USAGE, process.argv.slice(2), {
 
 if (values.write === true) {
 	writeFileSync(WARNINGS_PAGE, generateWarningsPage());
-	writeFileSync(REFERENCE_PAGE, generateReferencePage());
+	for (const [page, text] of generateReference()) writeFileSync(fromRoot(page), text);
 	process.exit(0);
 }
 

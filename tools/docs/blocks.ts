@@ -27,7 +27,7 @@ export function pages(): ReadonlyArray<string> {
 		readdirSync(fromRoot(folder))
 			.filter((name) => name.endsWith(".md"))
 			.map((name) => `${folder}/${name}`);
-	return ["README.md", "example/market.md", ...within("docs"), ...within("docs/internals")];
+	return ["README.md", "example/market.md", ...["docs", "docs/reference", "docs/internals"].flatMap(within)];
 }
 
 /** The blocks of a page's text in one language. */
@@ -52,7 +52,7 @@ export function blocksOf(page: string, text: string, language: Language = "ts"):
 
 /** The samples of a page in one language. The reference has none, because its blocks are signatures. */
 export function blocksIn(page: string, language: Language): ReadonlyArray<CodeBlock> {
-	if (page === "docs/reference.md") return [];
+	if (page.startsWith("docs/reference/")) return [];
 	return blocksOf(page, readFileSync(fromRoot(page), "utf8"), language);
 }
 

@@ -2,20 +2,17 @@ import { readFileSync } from "node:fs";
 import ts from "typescript";
 import { fromRoot } from "../lib/root.ts";
 import { LuauTypeWriter } from "../release/luauTypes.ts";
-import { EXAMPLES, SECTIONS, type Source, TYPES } from "./referenceEntries.ts";
-import { constructorSignatures, nameOfParameter, parametersOf, signaturesOf } from "./signatures.ts";
+import { EXAMPLES, PAGES, type Source, TYPES } from "./referenceEntries.ts";
+import { constructorSignatures, signaturesOf } from "./signatures.ts";
 
-export const REFERENCE_PAGE = fromRoot("docs", "reference.md");
+const GENERATED =
+	"<!-- npm run docs -- --write generates this page from the declarations that tools/docs/referenceEntries.ts lists -->";
 
-const HEAD = `<!-- npm run docs -- --write generates this page from the declarations that tools/docs/referenceEntries.ts lists -->
-
-# Reference
-
-These are the options and calls that games use. In a signature, \`T\` is the type of your data, and [Types](#types) shows the named types that games use. \`DeepReadonly<T>\` is \`T\` made read-only at any depth, \`Draft<T>\` is writable, and in \`Starter<T>\` any field is optional. In Luau, functions are fields of the \`Baton\` module. The test kit ships no Luau types, so its Luau signatures are translated from TypeScript.
+const CONVENTIONS = `In a signature, \`T\` is the type of your data. \`DeepReadonly<T>\` is \`T\` made read-only at any depth, \`Draft<T>\` is writable, and in \`Starter<T>\` any field is optional. In Luau, functions are fields of the \`Baton\` module. The test kit ships no Luau types, so its Luau signatures are translated from TypeScript.
 
 A call that can fail returns a \`Result\`. Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
 
-The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. The site's API section documents every export. [Monitoring](monitoring.md) lists the metrics, and [Warnings](warnings.md) the warning codes.`;
+The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. The site's TypeScript API documents every export. [Monitoring](monitoring.md) lists the metrics, and [Warnings](warnings.md) the warning codes.`;
 
 /** Returns a declaration's doc comment as Markdown without its examples, or undefined if it is not for users. */
 function markdownOf(node: ts.NamedDeclaration): string | undefined {
@@ -29,11 +26,6 @@ function markdownOf(node: ts.NamedDeclaration): string | undefined {
 		.trim()
 		.replace(/(?<!\n)\n(?!\n|- ) */g, " ")
 		.replace(/^(?!- )(.+)\n- /gm, "$1\n\n- ");
-}
-
-function headingOf(node: ts.NamedDeclaration): string {
-	const name = node.name!.getText();
-	return ts.isFunctionLike(node) ? `${name}(${parametersOf(node).map(nameOfParameter).join(", ")})` : name;
 }
 
 /** Returns the declarations of a name in a file, which are several if it has overloads. */
@@ -59,8 +51,7 @@ function constructorEntryOf(path: string, name: string, writer: LuauTypeWriter):
 	const node = declarationsOf(path, name).find(ts.isClassDeclaration)?.members.find(ts.isConstructorDeclaration);
 	const description = node && markdownOf(node);
 	if (node === undefined || description === undefined) throw new Error(`${name} has no documented constructor`);
-	const heading = `### \`${name}.new(${node.parameters.map(nameOfParameter).join(", ")})\``;
-	return [heading, constructorSignatures(node, writer), description];
+	return [`### \`${name}.new()\``, constructorSignatures(node, writer), description];
 }
 
 function entriesOf([declaration, prefix = ""]: Source, writer: LuauTypeWriter): Array<string> {
@@ -82,10 +73,11 @@ function entriesOf([declaration, prefix = ""]: Source, writer: LuauTypeWriter): 
 		if (node === undefined) return [];
 		const example = EXAMPLES[prefix + each];
 		return [
-			`### \`${prefix}${headingOf(node)}\``,
+			// The heading has no parameters, so that a new one does not change its anchor.
+			`### \`${prefix}${each}${ts.isFunctionLike(node) ? "()" : ""}\``,
 			signaturesOf(overloads, prefix, writer),
 			descriptionOf(node, path)!,
-			...(example !== undefined ? [`[Example](${example})`] : []),
+			...(example !== undefined ? [`[Example](../${example})`] : []),
 		];
 	});
 	if (entries.length === 0) throw new Error(`${declaration} is missing or has no doc comments`);
@@ -100,13 +92,27 @@ function typeEntryOf(declaration: string, writer: LuauTypeWriter): Array<string>
 	return [`### \`${name}\``, signaturesOf([node], "", writer), ...(description !== undefined ? [description] : [])];
 }
 
-/** Returns the text of {@link REFERENCE_PAGE}. */
-export function generateReferencePage(): string {
+function pageOf(title: string, parts: ReadonlyArray<string>): string {
+	return `${[GENERATED, `# ${title}`, ...parts].join("\n\n")}\n`;
+}
+
+/** Returns the text of each page of the reference, by its path in the repository. */
+export function generateReference(): ReadonlyMap<string, string> {
 	const writer = new LuauTypeWriter();
-	const parts = Object.entries(SECTIONS).flatMap(([title, sources]) => [
-		`## ${title}`,
-		...sources.flatMap((source) => entriesOf(source, writer)),
-	]);
+	const subjects = Object.entries(PAGES);
+	const list = [
+		...subjects.map(([name, { title, summary }]) => `- [${title}](reference/${name}.md): ${summary}`),
+		"- [Types](reference/types.md): the types that the signatures name",
+	];
+	const intro = "These pages list the options and calls that games use, in TypeScript and Luau.";
+	const texts = new Map([["docs/reference.md", pageOf("Reference", [intro, list.join("\n"), CONVENTIONS])]]);
+	for (const [name, { title, sections }] of subjects) {
+		const parts = Object.entries(sections).flatMap(([section, sources]) => [
+			`## ${section}`,
+			...sources.flatMap((source) => entriesOf(source, writer)),
+		]);
+		texts.set(`docs/reference/${name}.md`, pageOf(title, parts));
+	}
 	const types = TYPES.flatMap((declaration) => typeEntryOf(declaration, writer));
-	return `${[HEAD, ...parts, "## Types", ...types].join("\n\n")}\n`;
+	return texts.set("docs/reference/types.md", pageOf("Types", ["## By name", ...types]));
 }

@@ -4,71 +4,153 @@
  */
 export type Source = readonly [declaration: string, prefix?: string];
 
-export const SECTIONS: Readonly<Record<string, ReadonlyArray<Source>>> = {
-	"Driver options": [["src/driver/options#DriverOptions"]],
-	Driver: [["src/driver/dataDriver#DataDriver#new"], ["src/driver/dataDriver#DataDriver", "driver."]],
-	"Load and peek options": [["src/driver/options#LoadOptions"], ["src/driver/options#PeekOptions"]],
-	Profile: [["src/session/profile#Profile", "profile."]],
-	"Lockless profile": [["src/lockless/locklessProfile#LocklessProfile", "lockless."]],
-	Functions: [
-		["src/session/editing#editing"],
-		["src/transaction/trade#trade"],
-		["src/transaction/transaction#transaction"],
-		["src/receipts/receipts#receipts"],
-		["src/receipts/receipts#boundReceipts"],
-		["src/replication/replicate#replicate"],
-		["src/client/replica#replica"],
-		["src/client/replica#replicas"],
-		["src/replication/leaderstats#leaderstats"],
-		["src/leaderboard/leaderboard#leaderboard"],
-		["src/escrow/escrow#escrow"],
-		["src/escrow/escrow#stock"],
-		["src/driver/monitoring#health"],
-		["src/data/robloxValues#toStored"],
-		["src/data/robloxValues#fromStored"],
-		["src/legacy/fromProfileStore#fromProfileStore"],
-		["src/legacy/fromLapis#fromLapis"],
-		["src/legacy/fromDataStore2#fromDataStore2"],
-		["src/backend/http/http#httpBackend"],
-		["src/backend/memory#memoryBackend"],
-	],
-	Events: [["src/driver/monitoring#onWarning"], ["src/driver/monitoring#onMetric"]],
-	"Drop-in additions": [
-		["src/dropIn/storeTypes#StoreOfProfiles#TradeAsync", "store."],
-		["src/dropIn/storeTypes#StoreOfProfiles#OnEscrow", "store."],
-	],
-	"Other objects": [
-		["src/transaction/context#TransactionContext", "ctx."],
-		["src/message/message#Message", "message."],
-		["src/escrow/types#Escrow", "escrow."],
-		["src/escrow/types#Stock", "stock."],
-		["src/leaderboard/leaderboard#Leaderboard", "board."],
-		["src/client/gallery#Replicas", "replicas."],
-	],
-	"Transaction options": [["src/transaction/options#TransactionOptions"]],
-	"Message options": [["src/message/message#SendOptions"]],
-	"Receipt options": [["src/receipts/receipts#ReceiptOptions"]],
-	"Replication options": [["src/replication/replicate#ReplicateOptions"]],
-	"Import options": [["src/legacy/legacyOptions#LegacyOptions"], ["src/legacy/fromDataStore2#DataStore2Options"]],
-	"HTTP options": [["src/backend/http/options#HttpOptions"]],
-	Errors: [
-		["src/errors#ErrorType"],
-		["src/errors#BatonError#type", "error."],
-		["src/errors#BatonError#message", "error."],
-		["src/errors#ErrorDetails", "error."],
-		["src/errors#LostChanges"],
-	],
-	"Test kit": [
-		["kit/api/cloud#Cloud#new"],
-		["kit/api/cloud#Cloud", "cloud."],
-		["kit/api/gameServer#GameServer", "server."],
-		["kit/api/client#Client", "client."],
-	],
-	"Cloud options": [["kit/api/cloud#CloudOptions"]],
-	"Server options": [["kit/api/gameServer#GameServerOptions"]],
-	"Chaos module": [["kit/chaos/chaos#Chaos"]],
-	"Chaos actions": [["kit/chaos/chaos#ChaosPlayer", "player."]],
-	"Chaos rules": [["kit/chaos/chaos#Calm", "calm."]],
+export interface ReferencePage {
+	readonly title: string;
+	/** What the page has, as the reference's first page says it. */
+	readonly summary: string;
+	/** The sources of its entries, by the section's title. */
+	readonly sections: Readonly<Record<string, ReadonlyArray<Source>>>;
+}
+
+/** The pages of `docs/reference` by their file's name, except for that of {@link TYPES}. */
+export const PAGES: Readonly<Record<string, ReferencePage>> = {
+	options: {
+		title: "Driver options",
+		summary: "what `DataDriver.new` takes",
+		sections: { Options: [["src/driver/options#DriverOptions"]] },
+	},
+	driver: {
+		title: "Driver",
+		summary: "loading, finding, restoring and erasing profiles",
+		sections: {
+			Members: [["src/driver/dataDriver#DataDriver#new"], ["src/driver/dataDriver#DataDriver", "driver."]],
+			"Load and peek options": [["src/driver/options#LoadOptions"], ["src/driver/options#PeekOptions"]],
+		},
+	},
+	profile: {
+		title: "Profile",
+		summary: "reading, changing and saving one player's data",
+		sections: { Members: [["src/session/profile#Profile", "profile."]] },
+	},
+	lockless: {
+		title: "Lockless profile",
+		summary: "data that several servers change",
+		sections: { Members: [["src/lockless/locklessProfile#LocklessProfile", "lockless."]] },
+	},
+	trades: {
+		title: "Trades and transactions",
+		summary: "`trade`, `transaction` and `editing`",
+		sections: {
+			Functions: [
+				["src/transaction/trade#trade"],
+				["src/transaction/transaction#transaction"],
+				["src/session/editing#editing"],
+			],
+			"Transaction context": [["src/transaction/context#TransactionContext", "ctx."]],
+			"Transaction options": [["src/transaction/options#TransactionOptions"]],
+		},
+	},
+	messages: {
+		title: "Purchases and messages",
+		summary: "`receipts`, `boundReceipts` and `message.send`",
+		sections: {
+			Purchases: [["src/receipts/receipts#receipts"], ["src/receipts/receipts#boundReceipts"]],
+			"Receipt options": [["src/receipts/receipts#ReceiptOptions"]],
+			Messages: [["src/message/message#Message", "message."]],
+			"Message options": [["src/message/message#SendOptions"]],
+		},
+	},
+	escrow: {
+		title: "Escrows and limited items",
+		summary: "`escrow` and `stock`",
+		sections: {
+			Escrows: [["src/escrow/escrow#escrow"], ["src/escrow/types#Escrow", "escrow."]],
+			"Limited items": [["src/escrow/escrow#stock"], ["src/escrow/types#Stock", "stock."]],
+		},
+	},
+	replication: {
+		title: "Replication and leaderboards",
+		summary: "`replicate`, `replica`, `replicas`, `leaderstats` and `leaderboard`",
+		sections: {
+			"On the server": [["src/replication/replicate#replicate"], ["src/replication/leaderstats#leaderstats"]],
+			"Replication options": [["src/replication/replicate#ReplicateOptions"]],
+			"On the client": [
+				["src/client/replica#replica"],
+				["src/client/replica#replicas"],
+				["src/client/gallery#Replicas", "replicas."],
+			],
+			Leaderboards: [
+				["src/leaderboard/leaderboard#leaderboard"],
+				["src/leaderboard/leaderboard#Leaderboard", "board."],
+			],
+		},
+	},
+	storage: {
+		title: "Values and backends",
+		summary: "`toStored`, `fromStored`, `httpBackend` and `memoryBackend`",
+		sections: {
+			"Roblox values": [["src/data/robloxValues#toStored"], ["src/data/robloxValues#fromStored"]],
+			Backends: [["src/backend/http/http#httpBackend"], ["src/backend/memory#memoryBackend"]],
+			"HTTP options": [["src/backend/http/options#HttpOptions"]],
+		},
+	},
+	switching: {
+		title: "Imports and drop-ins",
+		summary: "`fromProfileStore`, `fromLapis`, `fromDataStore2`, `TradeAsync` and `OnEscrow`",
+		sections: {
+			Imports: [
+				["src/legacy/fromProfileStore#fromProfileStore"],
+				["src/legacy/fromLapis#fromLapis"],
+				["src/legacy/fromDataStore2#fromDataStore2"],
+			],
+			"Import options": [
+				["src/legacy/legacyOptions#LegacyOptions"],
+				["src/legacy/fromDataStore2#DataStore2Options"],
+			],
+			"Drop-in additions": [
+				["src/dropIn/storeTypes#StoreOfProfiles#TradeAsync", "store."],
+				["src/dropIn/storeTypes#StoreOfProfiles#OnEscrow", "store."],
+			],
+		},
+	},
+	errors: {
+		title: "Errors and monitoring",
+		summary: "the types and fields of errors, `health`, `onWarning` and `onMetric`",
+		sections: {
+			Errors: [
+				["src/errors#ErrorType"],
+				["src/errors#BatonError#type", "error."],
+				["src/errors#BatonError#message", "error."],
+				["src/errors#ErrorDetails", "error."],
+				["src/errors#LostChanges"],
+			],
+			Monitoring: [
+				["src/driver/monitoring#health"],
+				["src/driver/monitoring#onWarning"],
+				["src/driver/monitoring#onMetric"],
+			],
+		},
+	},
+	kit: {
+		title: "Test kit",
+		summary: "the emulated cloud, its servers and their clients",
+		sections: {
+			Cloud: [["kit/api/cloud#Cloud#new"], ["kit/api/cloud#Cloud", "cloud."]],
+			"Cloud options": [["kit/api/cloud#CloudOptions"]],
+			Server: [["kit/api/gameServer#GameServer", "server."]],
+			"Server options": [["kit/api/gameServer#GameServerOptions"]],
+			Client: [["kit/api/client#Client", "client."]],
+		},
+	},
+	chaos: {
+		title: "Chaos",
+		summary: "the chaos module, and what its actions and rules receive",
+		sections: {
+			"Chaos module": [["kit/chaos/chaos#Chaos"]],
+			"Chaos actions": [["kit/chaos/chaos#ChaosPlayer", "player."]],
+			"Chaos rules": [["kit/chaos/chaos#Calm", "calm."]],
+		},
+	},
 };
 
 /** The types that the signatures name, as `file#name`. Each is shown whole. */
@@ -119,6 +201,18 @@ export const TYPES: ReadonlyArray<string> = [
 	"src/platform/user#UserLike",
 	"src/util/warnings#WarningSeverity",
 ];
+
+/** TypeScript signatures that replace a declaration which only the compiler can read. */
+export const PLAIN_SIGNATURES: Readonly<Record<string, string>> = {
+	editing: `// For trade:
+editing(change: (a: Draft<T>, b: Draft<T>) => unknown, path?: EditPath)
+// For driver.transaction:
+editing(change: (all: Array<Draft<T>>) => unknown, path?: EditPath)
+// For a message with the value M:
+editing(change: (data: Draft<T>, message: M) => unknown, path?: EditPath)
+// For a product:
+editing(change: (data: Draft<T>, info: ReceiptInfo) => unknown, path?: EditPath)`,
+};
 
 /** The page or section with an example of each main call. */
 export const EXAMPLES: Readonly<Record<string, string>> = {

@@ -1,6 +1,7 @@
 import ts from "typescript";
 import { typeOfConstant, writtenTypeOf } from "../release/declarations.ts";
 import type { LuauTypeWriter } from "../release/luauTypes.ts";
+import { PLAIN_SIGNATURES } from "./referenceEntries.ts";
 
 /** The number of characters that the site shows in a code block without scrolling. */
 const WIDTH = 80;
@@ -9,8 +10,11 @@ const SIGNAL = /^(Baton|Profile)Signal$/;
 
 const withoutComments = (code: string): string => code.replace(/^\s*(\/\*\*[^]*?\*\/|\/\/.*|---.*)\n/gm, "");
 
+/** `NoInfer<T>` only guides the compiler. To a caller, it is `T`. */
+const withoutNoInfer = (code: string): string => code.replace(/NoInfer<((?:[^<>]|<[^<>]*>)*)>/g, "$1");
+
 const oneLine = (code: string): string =>
-	withoutComments(code)
+	withoutNoInfer(withoutComments(code))
 		.replace(/\s+/g, " ")
 		.replace(/([(<[]) |,? (?=[)>\]])|[,;](?= })|^ ?\| /g, "$1");
 
@@ -42,12 +46,12 @@ function typeOf(node: ts.ParameterDeclaration | ts.PropertyDeclaration): string 
 }
 
 /** Returns a parameter's name as the reference shows it, such as `options?` or `...args`. */
-export function nameOfParameter({ name, dotDotDotToken, questionToken, initializer }: ts.ParameterDeclaration): string {
+function nameOfParameter({ name, dotDotDotToken, questionToken, initializer }: ts.ParameterDeclaration): string {
 	const isOptional = (questionToken ?? initializer) !== undefined;
 	return `${dotDotDotToken?.getText() ?? ""}${name.getText()}${isOptional ? "?" : ""}`;
 }
 
-export function parametersOf(node: ts.SignatureDeclaration): ReadonlyArray<ts.ParameterDeclaration> {
+function parametersOf(node: ts.SignatureDeclaration): ReadonlyArray<ts.ParameterDeclaration> {
 	return node.parameters.filter((parameter) => parameter.name.getText() !== "this");
 }
 
@@ -109,7 +113,7 @@ export function signaturesOf(
 	const name = node.name!.getText();
 	if (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) {
 		const bare = (code: string): string =>
-			withoutComments(code)
+			withoutNoInfer(withoutComments(code))
 				.replace(/^export /, "")
 				.replace(/\n+/g, "\n");
 		const luau = bare(writer.translate(node));
@@ -127,7 +131,8 @@ export function signaturesOf(
 	}
 	if (ts.isFunctionLike(node)) {
 		const calls = overloads.map((each) => typeScriptCall(each as ts.SignatureDeclaration, prefix));
-		return blocks(calls.join("\n"), luauCall(oneLine(writer.translate(node)), prefix, name));
+		const typeScript = PLAIN_SIGNATURES[prefix + name] ?? calls.join("\n");
+		return blocks(typeScript, luauCall(oneLine(writer.translate(node)), prefix, name));
 	}
 	const field = node as ts.PropertyDeclaration;
 	const eventArguments = argumentsOf(field.type);

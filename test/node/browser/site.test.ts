@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
+import MOVED_ENTRIES from "../../../docs/.vitepress/movedEntries.json";
+import { PAGES } from "../../../tools/docs/referenceEntries.ts";
 import { buildSite, serveSite } from "../../../tools/docs/site.ts";
 import { startChromium } from "../../../tools/playground/chromium.ts";
 
@@ -14,21 +16,35 @@ const FIRST_RESULTS = {
 	outage: "outages",
 };
 
-/** A released address of each kind: a moved page, a moved section, and a section of a page in a folder. */
+/** The entry of the reference that the search must list first for each name. */
+const FIRST_ENTRIES = {
+	"profile.edit": "profile.html#profile-edit",
+	"profile:edit()": "profile.html#profile-edit",
+	increment: "profile.html#profile-increment",
+	"lockless.increment": "lockless.html#lockless-increment",
+	trade: "trades.html#trade",
+	"Baton.transaction": "trades.html#transaction",
+	onChanged: "profile.html#profile-onchanged",
+	maxBytes: "options.html#maxbytes",
+};
+
+/** A released address of each kind: a moved page or section, a section of a page in a folder, and entries. */
 const REDIRECTS = {
 	"crashes.html#cleanup": "internals/crashes.html#cleanup",
 	"guarantees.html#outages": "outages.html",
 	"internals/recovery.html#wills": "internals/recovery.html#redo-records",
+	"reference.html#profile-edit-change-path": "reference/profile.html#profile-edit",
+	"reference.html#id-1": "reference/messages.html#id",
 };
 
-async function firstResult(page: Page, site: string, term: string): Promise<string | undefined> {
+/** Returns the address of a search's first result, without the leading slash. */
+async function firstResult(page: Page, site: string, term: string): Promise<string> {
 	await page.goto(`${site}glossary.html`, { waitUntil: "networkidle" });
 	// The search box restores its last query from the session.
 	await page.evaluate("sessionStorage.clear()");
 	await page.locator("#local-search button").click();
 	await page.locator("#localsearch-input").fill(term);
-	const link = await page.locator("a.result").first().getAttribute("href");
-	return /([\w/-]+)\.html/.exec(link ?? "")?.[1]?.slice(1);
+	return (await page.locator("a.result").first().getAttribute("href"))!.slice(1);
 }
 
 const browser = await startChromium();
@@ -38,9 +54,42 @@ const page = await browser.newPage();
 after(() => Promise.all([browser.close(), site.close()]));
 
 test("the search lists the expected page first", async () => {
-	const found: Record<string, string | undefined> = {};
-	for (const term of Object.keys(FIRST_RESULTS)) found[term] = await firstResult(page, site.url, term);
+	const found: Record<string, string> = {};
+	for (const term of Object.keys(FIRST_RESULTS))
+		found[term] = (await firstResult(page, site.url, term)).replace(/\.html.*/, "");
 	assert.deepEqual(found, FIRST_RESULTS);
+});
+
+test("a search for a name lists its entry of the reference first", async () => {
+	const found: Record<string, string> = {};
+	for (const name of Object.keys(FIRST_ENTRIES))
+		found[name] = (await firstResult(page, site.url, name)).replace("reference/", "");
+	assert.deepEqual(found, FIRST_ENTRIES);
+});
+
+test("the top bar leads to the reference with both languages", async () => {
+	await page.goto(`${site.url}glossary.html`, { waitUntil: "networkidle" });
+	await page.locator(".VPNavBarMenu").getByRole("link", { name: "Reference" }).click();
+	await page.locator(".VPSidebar").getByRole("link", { name: "Profile", exact: true }).click();
+	await page.waitForSelector("#profile-edit");
+	const tabs = page.locator("#profile-edit + .vp-code-group label");
+	assert.deepEqual(await tabs.allTextContents(), ["TypeScript", "Luau"]);
+});
+
+test("each entry of the reference is in its page's outline, and each released anchor leads to one", async () => {
+	const attributes = async (selector: string, name: string): Promise<Array<string | null>> =>
+		Promise.all((await page.locator(selector).all()).map((each) => each.getAttribute(name)));
+	const addresses = new Set<string>();
+	for (const name of [...Object.keys(PAGES), "types"]) {
+		await page.goto(`${site.url}reference/${name}.html`, { waitUntil: "networkidle" });
+		const anchors = (await attributes(".vp-doc :is(h2, h3)", "id")).map((id) => `#${id}`);
+		assert.deepEqual(await attributes(".VPDocAsideOutline .outline-link", "href"), anchors);
+		for (const anchor of ["", ...anchors]) addresses.add(name + anchor);
+	}
+	assert.deepEqual(
+		Object.values(MOVED_ENTRIES).filter((address) => !addresses.has(address)),
+		[],
+	);
 });
 
 test("released addresses redirect to their new pages", async () => {

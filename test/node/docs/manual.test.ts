@@ -9,8 +9,8 @@ import { writeLlmsText } from "../../../docs/.vitepress/llms.ts";
 import { addressNow } from "../../../docs/.vitepress/moved.ts";
 import { gamesFirst, wiringNames } from "../../../tools/docs/apiIndex.ts";
 import { blocksIn, pages } from "../../../tools/docs/blocks.ts";
-import { generateReferencePage } from "../../../tools/docs/reference.ts";
-import { EXAMPLES } from "../../../tools/docs/referenceEntries.ts";
+import { generateReference } from "../../../tools/docs/reference.ts";
+import { EXAMPLES, PAGES } from "../../../tools/docs/referenceEntries.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
 
 const TO_SHIP = ["getting-started", "editing", "receipts", "trades", "data", "ship"];
@@ -19,6 +19,9 @@ const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
 const withoutBlocks = (page: string): string => read(page).replace(/^\s*```[^]*?^\s*```/gm, "");
 
 const forUsers = pages().filter((page) => !page.startsWith("docs/internals/"));
+
+const referencePages = generateReference();
+const reference = [...referencePages.values()].join("");
 
 function exists(file: string, section?: string): boolean {
 	if (!existsSync(fromRoot(file))) return false;
@@ -58,6 +61,7 @@ void test("every page of a release, and every section that one links to, still l
 void test("the sidebar begins with the six pages to ship, and has every page", () => {
 	const linked = [...read("docs/.vitepress/config.mts").matchAll(/link: "\/(.*?)"/g)].map((match) => match[1]!);
 	assert.deepEqual(linked.slice(0, TO_SHIP.length), TO_SHIP);
+	linked.push(...Object.keys(PAGES).map((name) => `reference/${name}`));
 	const unlisted = pages().filter((page) => !linked.includes(page.replace(/^docs\/|(index)?\.md$/g, "")));
 	assert.deepEqual(unlisted, ["README.md", "example/market.md", "docs/index.md", "docs/live-check.md"]);
 });
@@ -73,8 +77,11 @@ void test("the specs that the specification's page lists exist", () => {
 });
 
 void test("the reference is up to date, and has every call of the kit", () => {
-	const reference = generateReferencePage();
-	assert.ok(read("docs/reference.md").replaceAll("\r\n", "\n") === reference, "Run npm run docs -- --write");
+	for (const page of new Set([...referencePages.keys(), ...pages().filter((each) => each.includes("/reference/"))]))
+		assert.ok(
+			read(page).replaceAll("\r\n", "\n") === referencePages.get(page),
+			`Run npm run docs -- --write: ${page}`,
+		);
 	for (const [file, prefix] of [
 		["cloud", "cloud"],
 		["gameServer", "server"],
@@ -96,7 +103,7 @@ void test("the reference is up to date, and has every call of the kit", () => {
 });
 
 void test("every entry of the reference starts with its TypeScript and Luau signatures", () => {
-	const entries = generateReferencePage().split(/^### /m).slice(1);
+	const entries = reference.split(/^### /m).slice(1);
 	const field = /^.*\n\nTypeScript: `[^`]+`(, optional)? · Luau: `[^`]+`\n/;
 	const blocks = /^.*\n\n\*\*TypeScript\*\*\n\n```ts\n[^`]+```\n\n\*\*Luau\*\*\n\n```luau\n[^`]+```\n/;
 	assert.deepEqual(
@@ -104,12 +111,12 @@ void test("every entry of the reference starts with its TypeScript and Luau sign
 		[],
 	);
 	for (const [name, text] of [
-		["driver.profileOf(player)", "driver.profileOf(player: Player): Profile<T> | undefined"],
-		["driver.profileOf(player)", "driver:profileOf(player: Player): Profile<T>?"],
+		["driver.profileOf()", "driver.profileOf(player: Player): Profile<T> | undefined"],
+		["driver.profileOf()", "driver:profileOf(player: Player): Profile<T>?"],
 		["profile.onChanged", "profile.onChanged:Connect(function(data: T, previous: T) end)"],
-		["client.fire(remote, ...args)", "client:fire(remote: string, ...any)"],
-		["DataDriver.new(options)", "DataDriver.new<T>(options: DriverOptions<T>): DataDriver<T>"],
-		["Cloud.new(options?)", "new Cloud(options?: CloudOptions)"],
+		["client.fire()", "client:fire(remote: string, ...any)"],
+		["DataDriver.new()", "DataDriver.new<T>(options: DriverOptions<T>): DataDriver<T>"],
+		["Cloud.new()", "new Cloud(options?: CloudOptions)"],
 		["error.message", "TypeScript: `string` · Luau: `string`"],
 		["switches", "TypeScript: `Partial<Switches>`, optional · Luau: `{ [string]: any }?`"],
 		["StoredKeys", "StoredKeys:keys(): { string }"],
@@ -119,8 +126,11 @@ void test("every entry of the reference starts with its TypeScript and Luau sign
 	}
 });
 
+void test("no signature of the reference shows a conditional type or NoInfer", () => {
+	assert.deepEqual(reference.match(/^.*(\bextends [^,\n]* \? |NoInfer).*$/gm), null);
+});
+
 void test("every example that the reference links to uses its call", () => {
-	const reference = generateReferencePage();
 	const wrong = Object.entries(EXAMPLES).filter(([name, address]) => {
 		const samples = (["ts", "luau"] as const).flatMap((each) => blocksIn(`docs/${address.split("#")[0]!}`, each));
 		const use = new RegExp(`\\b${name.split(".").at(-1)!}[(<.:]`);
