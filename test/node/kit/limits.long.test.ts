@@ -40,3 +40,10 @@ void describe("limits of CPU time", { concurrency: true }, () => {
 		assert.equal(run.failures[0]!.name, "bad fixture waits");
 	});
 });
+
+test("spec files that together keep more memory than a VM has all pass", async () => {
+	const keeping = `local kept = buffer.create(300e6)\n${describing(`it("keeps", function() expect(buffer.len(kept)).to.equal(300e6) end)`)}`;
+	const run = await runFixture(Object.fromEntries([1, 2, 3, 4, 5].map((file) => [`${file}.spec.luau`, keeping])));
+	assert.deepEqual(run.failures, []);
+	assert.equal(run.passed, 5);
+});
