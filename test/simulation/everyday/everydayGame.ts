@@ -69,6 +69,8 @@ export class EverydayGame {
 	/** The users who must be on the weekly leaderboard, unless erased. Whether others are on it depends on races. */
 	private readonly played = new Set<number>();
 	private readonly erased = new Set<number>();
+	/** The keys that an erasure or a restore was started for. */
+	private readonly replaced = new Set<string>();
 	private readonly edits: Judge;
 	private made = 0;
 
@@ -146,7 +148,10 @@ export class EverydayGame {
 		const coins = random.integer(1, 3);
 		const profile = driver.get(userId);
 		const roll = random.fraction();
-		const replace = (call: () => unknown) => this.edits.overwrites(server, keyOf(userId), 0, call);
+		const replace = (call: () => unknown) => {
+			this.replaced.add(keyOf(userId));
+			return this.edits.overwrites(server, keyOf(userId), 0, call);
+		};
 		if (roll < 0.03) {
 			this.erased.add(userId);
 			this.call(place, () => replace(() => driver.erase(userId)));
@@ -214,8 +219,8 @@ export class EverydayGame {
 				answer = released.success ? "released" : released.error.type;
 			});
 			pcall(() => this.world.waitUntil(() => answer !== "no answer", 60));
-			// `lock_lost` is allowed, because a session may learn of an erasure only from its next write.
-			if (answer !== "released" && answer !== "lock_lost")
+			// A session may learn of an erasure or a restore only from its next write.
+			if (answer !== "released" && !(answer === "lock_lost" && this.replaced.has(profile.key)))
 				error(`the release of ${profile.key} on ${server.name}: ${answer}`, 0);
 		}
 	}

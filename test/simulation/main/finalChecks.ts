@@ -73,8 +73,8 @@ export function heal(world: World, rules: Game, workload: Workload, { users, gui
 	}
 	for (let id = 1; id <= guilds; id++) visitGuild(world, rules, guildOf(id), fresh);
 	// I14: a game without faults leaves no journals or markers. But a reader's marker may be written after its commit
-	// has ended, especially from a queue. And a server that closes with no request budget leaves markers that no record
-	// points to.
+	// has ended. And a server that closes with no request budget leaves markers that no record points to, so markers are
+	// not counted in a game in which any server was throttled.
 	const wasDry =
 		world.trace.calls.some(({ failure = "" }) => failure.find("Throttled", 1, true)[0] !== undefined) ||
 		world.servers.some(

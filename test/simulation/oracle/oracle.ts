@@ -184,6 +184,7 @@ export class Oracle {
 		operations.forEach((id, index) => {
 			if (view?.operations[index] !== id) this.broken(key, `${who} sees operation ${id}, which is not stored`);
 		});
+		if (new Set(deposits).size() < deposits.size()) this.broken(key, `${who} sees a deposit twice`);
 		let count = 0;
 		while (count < deposits.size() && stored[count] === deposits[count]) count += 1;
 		for (let index = count; index < deposits.size(); index++) {

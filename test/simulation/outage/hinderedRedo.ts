@@ -84,7 +84,7 @@ export function playHinderedRedo(world: World, hindrance: Hindrance): void {
 		const lobby = new Place(world, [WALLETS]);
 		if (random.chance(0.5)) new Place(world);
 		world.wait(SWEPT_SECONDS);
-		assert(lobby.join(CAT, 1) !== undefined, "a player outside the redo record gets into the lobby");
+		assert(lobby.join(CAT, 1) !== undefined, "a player outside the redo record cannot join the lobby");
 	} else if (hindrance === "an older check") {
 		const older = new Place(world, undefined, false);
 		if (random.chance(0.3)) world.wait(SWEPT_SECONDS);
