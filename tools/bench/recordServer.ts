@@ -6,6 +6,7 @@ import { Records } from "../../server/src/records.ts";
 import { openSqlite } from "../../server/src/sqlite.ts";
 import { TestPostgres } from "../host/postgres.ts";
 import { newFile, ServerProcess, TOKEN } from "../host/recordServer.ts";
+import type { Measured } from "./limits.ts";
 
 /** Game servers that write at once, each as fast as it is answered. */
 const GAME_SERVERS = 50;
@@ -85,7 +86,7 @@ async function requestsPerSecond(access: Access): Promise<number> {
 }
 
 /** Requests a second that the record server and its bare database answer. */
-export interface ServerRate {
+interface ServerRate {
 	readonly database: string;
 	readonly server: number;
 	readonly bare: number;
@@ -108,10 +109,10 @@ async function measure(
 }
 
 /** Measures the record server on each database. Each write is on the disk before it is answered. */
-export async function benchRecordServer(): Promise<ReadonlyArray<ServerRate>> {
+export async function benchRecordServer(): Promise<Measured> {
 	const postgres = new TestPostgres(true);
 	await postgres.start();
-	return [
+	const rates = [
 		await measure("SQLite", newFile, openSqlite),
 		await measure(
 			"PostgreSQL",
@@ -119,14 +120,17 @@ export async function benchRecordServer(): Promise<ReadonlyArray<ServerRate>> {
 			(place) => openPostgres(place, () => {}),
 		),
 	];
-}
-
-/** The record server's table in docs/internals/benchmarks.md. */
-export function rateLines(rates: ReadonlyArray<ServerRate>): ReadonlyArray<ReadonlyArray<string>> {
 	const text = (rate: number): string => Math.round(rate).toLocaleString("en");
-	return [
-		["Requests a second", ...rates.map(({ database }) => database)],
-		["The record server", ...rates.map(({ server }) => text(server))],
-		["The database alone", ...rates.map(({ bare: alone }) => text(alone))],
-	];
+	return {
+		lines: [
+			["Requests a second", ...rates.map(({ database }) => database)],
+			["The record server", ...rates.map(({ server }) => text(server))],
+			["The database alone", ...rates.map(({ bare }) => text(bare))],
+		],
+		figures: rates.map(({ database, server, bare }) => ({
+			name: `The rate of ${database} alone, relative to the record server`,
+			value: bare / server,
+			limit: 5,
+		})),
+	};
 }

@@ -4,9 +4,18 @@ import { Records } from "../../server/src/records.ts";
 import { openSqlite } from "../../server/src/sqlite.ts";
 import { TestPostgres } from "../host/postgres.ts";
 import { newFile } from "../host/recordServer.ts";
+import type { Limited, Measured } from "./limits.ts";
 
 const SIZES = [20_000, 200_000];
-const ROWS = ["A page of 1,000 keys", "All keys", "Erasing a user", "One batch of pruning", "All pruning"];
+
+/** How many times as long each operation may take in the larger database. Only two of them visit every record. */
+const GROWTH_LIMITS = {
+	"A page of 1,000 keys": 6,
+	"All keys": 40,
+	"Erasing a user": 6,
+	"One batch of pruning": 6,
+	"All pruning": 40,
+};
 
 /** Records of 1 KB, each with a kept and an expired version, and the journal of a past trade for every tenth. */
 async function fill(database: Database, count: number): Promise<void> {
@@ -42,7 +51,7 @@ async function timed(runs: number, work: (run: number) => Promise<unknown>): Pro
 	return median(times);
 }
 
-/** Milliseconds, in the order of {@link ROWS}. */
+/** Milliseconds, in the order of {@link GROWTH_LIMITS}. */
 async function measure(database: Database): Promise<ReadonlyArray<number>> {
 	const records = new Records(database);
 	const page = await timed(21, (run) => records.page("s", "g", "Player_", 1000, `Player_${run * 4}`));
@@ -58,13 +67,13 @@ async function measure(database: Database): Promise<ReadonlyArray<number>> {
 }
 
 /** The table on how listing, erasing and pruning grow with the database. */
-export async function benchServerScale(
-	progress: (text: string) => void,
-): Promise<ReadonlyArray<ReadonlyArray<string>>> {
+export async function benchServerScale(progress: (text: string) => void): Promise<Measured> {
 	const postgres = new TestPostgres(true);
 	await postgres.start();
-	const lines = ["Milliseconds", ...ROWS].map((title) => [title]);
+	const lines = ["Milliseconds", ...Object.keys(GROWTH_LIMITS)].map((title) => [title]);
+	const figures: Array<Limited> = [];
 	for (const name of ["SQLite", "PostgreSQL"]) {
+		const bySize: Array<ReadonlyArray<number>> = [];
 		for (const count of SIZES) {
 			const title = `${name}, ${count.toLocaleString("en")}`;
 			progress(title);
@@ -78,7 +87,16 @@ export async function benchServerScale(
 			const times = await measure(database).finally(() => database.close());
 			const cells = [title, ...times.map((time) => time.toLocaleString("en", { maximumSignificantDigits: 2 }))];
 			cells.forEach((cell, row) => lines[row]!.push(cell));
+			bySize.push(times);
 		}
+		const [small, large] = bySize;
+		Object.entries(GROWTH_LIMITS).forEach(([title, limit], row) =>
+			figures.push({
+				name: `${title} in ${name}, large relative to small`,
+				value: large![row]! / small![row]!,
+				limit,
+			}),
+		);
 	}
-	return lines;
+	return { lines, figures };
 }

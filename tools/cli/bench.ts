@@ -3,10 +3,12 @@ import { parseArgs } from "node:util";
 import { playPaths } from "../bench/paths.ts";
 import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/play.ts";
 import type { Bench } from "../bench/cell.ts";
+import { cpuFigures } from "../bench/cpuLimits.ts";
 import { benchDesk } from "../bench/desk.ts";
 import { writeTableTo } from "../bench/document.ts";
 import { benchEconomy } from "../bench/economy.ts";
-import { benchRecordServer, rateLines } from "../bench/recordServer.ts";
+import { type Limited, type Measured, missesOf } from "../bench/limits.ts";
+import { benchRecordServer } from "../bench/recordServer.ts";
 import { benchServerScale } from "../bench/serverScale.ts";
 import { benchJson, benchMarkdown, benchTable, crashesText, markdownTable } from "../bench/show.ts";
 import { benchTrades } from "../bench/trades.ts";
@@ -19,11 +21,11 @@ const USAGE = `npm run bench              counts requests and waits on the emula
 npm run bench -- --json    prints the figures as JSON, on the last line
 npm run bench -- --write   writes the tables into the docs
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
-npm run bench -- --cpu     measures only CPU: the README's game, and single calls; takes --write
+npm run bench -- --cpu     measures only CPU: the README's game, and single calls; fails beyond its limits; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the progress lost
 ${WORKLOADS_USAGE}
-npm run bench -- --desk    times the admin CLI on 500 players, from a file and by the library; takes --write
+npm run bench -- --desk    counts the admin CLI's requests for 500 players, from a file and by the library; takes --write
 npm run bench -- --server-scale   times listing, erasing and pruning at 20,000 and 200,000 records; takes --write
 npm run bench -- --server  counts the requests a second that the record server handles; takes --write`;
 
@@ -59,6 +61,22 @@ function machine(): string {
 	return `One run, on ${model}, Node ${process.versions.node}:`;
 }
 
+/** Makes the command fail if a figure exceeds its limit. */
+function checkLimits(figures: ReadonlyArray<Limited>): void {
+	for (const miss of missesOf(figures)) {
+		note(`missed: ${miss}`);
+		process.exitCode = 1;
+	}
+}
+
+/** Prints the table of a benchmark of Node programs, and checks its limits. `what` names its place in the docs. */
+function report({ lines, figures }: Measured, what: string, write = false): void {
+	const table = markdownTable(lines);
+	if (write) writeTable(what, `${machine()}\n\n${table}`);
+	print(table);
+	checkLimits(figures);
+}
+
 async function measureCpu(place: string, write = false): Promise<Bench> {
 	const busy = await step("measure the README's game", (onProgress) =>
 		playBusy(place, { seed: 1, onProgress, onLog: note }),
@@ -68,7 +86,9 @@ async function measureCpu(place: string, write = false): Promise<Bench> {
 		writeTable("the README's game", `${machine()}\n\n${benchMarkdown(busy)}`);
 		writeTable("the CPU time", benchMarkdown(calls));
 	}
-	return { ...calls, cells: [...busy.cells, ...calls.cells] };
+	const all = { ...calls, cells: [...busy.cells, ...calls.cells] };
+	checkLimits(cpuFigures(all));
+	return all;
 }
 
 async function main(): Promise<void> {
@@ -84,25 +104,13 @@ async function main(): Promise<void> {
 		if (!(await benchWorkloads(given))) process.exitCode = 1;
 		return;
 	}
-	if (given["server-scale"] === true) {
-		const table = markdownTable(await step("measure large databases", benchServerScale));
-		if (write === true) writeTable("the times by size", `${machine()}\n\n${table}`);
-		print(table);
-		return;
-	}
-	if (server === true) {
-		const table = markdownTable(rateLines(await step("measure the record server", benchRecordServer)));
-		if (write === true) writeTable("the requests a second", `${machine()}\n\n${table}`);
-		print(table);
-		return;
-	}
+	if (given["server-scale"] === true)
+		return report(await step("measure large databases", benchServerScale), "the times by size", write);
+	if (server === true)
+		return report(await step("measure the record server", benchRecordServer), "the requests a second", write);
 	const place = await makeTestPlace();
-	if (given.desk === true) {
-		const table = markdownTable(await step("measure the admin CLI", benchDesk));
-		if (write === true) writeTable("the admin CLI's requests", `${machine()}\n\n${table}`);
-		print(table);
-		return;
-	}
+	if (given.desk === true)
+		return report(await step("measure the admin CLI", benchDesk), "the admin CLI's requests", write);
 	if (paths === true) {
 		for (const { title, files } of await playPaths(place)) {
 			print(`${title}: ${files.length} files\n${files.map((file) => `  ${file}`).join("\n")}\n`);

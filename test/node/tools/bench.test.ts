@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Bench } from "../../../tools/bench/cell.ts";
+import { cpuFigures } from "../../../tools/bench/cpuLimits.ts";
 import { withTable } from "../../../tools/bench/document.ts";
+import { missesOf } from "../../../tools/bench/limits.ts";
 import { benchJson, benchMarkdown, crashesText, requestsText } from "../../../tools/bench/show.ts";
 
 const NONE = { updates: 0, sets: 0, reads: 0, removes: 0, publishes: 0, subscribes: 0, memory: 0 };
@@ -71,4 +73,25 @@ test("the table goes between the markers, again and again; without them it goes 
 	);
 	assert.equal(withTable(once, "counts", "table"), once);
 	assert.throws(() => withTable("# A\n", "counts", "table"), /no place for the table/);
+});
+
+test("--cpu reports a figure above its limit, time that grows with the data, and a row that is missing", () => {
+	const missesWith = (ratios: string, micros: Array<number>): Array<string> => {
+		const rows = [
+			{ id: "coin", part: "cpu", title: "A coin: increment, in equal updates" },
+			{ id: "save", part: "cpu", title: "Save after it" },
+		] as const;
+		const cells = [
+			{ row: "coin", library: "Baton", text: ratios },
+			{ row: "save", library: "Baton", micros },
+		];
+		return missesOf(cpuFigures({ rows, libraries: ["Baton"], cells }));
+	};
+	const measured = (miss: string): boolean => !miss.includes("NaN");
+	assert.deepEqual(missesWith("0.4 / 0.6", [200, 900]).filter(measured), []);
+	assert.deepEqual(missesWith("0.4 / 0.9", [200, 9000]).filter(measured), [
+		"Save after it, 1 MB relative to 1 KB: 45, but the limit is 10",
+		"A coin: increment, in equal updates: 0.9, but the limit is 0.6",
+	]);
+	assert.ok(missesWith("0.4", [200]).includes("Garbage, KB a second: NaN, but the limit is 1800"));
 });

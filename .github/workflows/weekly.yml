@@ -1,0 +1,45 @@
+name: weekly
+
+on:
+    workflow_dispatch:
+    schedule:
+        - cron: "23 3 * * 6"
+
+permissions:
+    contents: read
+
+jobs:
+    # Each command has a runner to itself, since another one would disturb the benchmarks' timing.
+    check:
+        name: ${{ matrix.command }}
+        runs-on: ubuntu-latest
+        timeout-minutes: 300
+        strategy:
+            fail-fast: false
+            matrix:
+                command:
+                    # Includes --replay, --trades, --economy and --cpu.
+                    - bench
+                    - bench -- --workloads
+                    - bench -- --churn 2000
+                    - bench -- --outages
+                    - bench -- --load
+                    - bench -- --scans
+                    - bench -- --server
+                    - bench -- --server-scale
+                    - bench -- --desk
+                    - mutate
+                    - mutate -- --search
+                    - models
+                    - test:chaos
+        steps:
+            - uses: actions/checkout@v7
+              with:
+                  # The mutants need the builds of the earlier releases.
+                  fetch-depth: 0
+            - uses: actions/setup-node@v7
+              with:
+                  node-version: 24
+                  cache: npm
+            - run: npm ci --no-audit --no-fund
+            - run: npm run ${{ matrix.command }}
