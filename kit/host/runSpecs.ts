@@ -61,6 +61,9 @@ const MODULES_PER_WORKER = 4;
 /** CPU seconds until a worker must have started its first module. */
 const START_SECONDS = 120;
 
+/** Part of the error with which a VM ends when its memory is full. */
+const OUT_OF_MEMORY = "(OOM)";
+
 async function answerOf({ openProject }: SpecOptions, wish: ProjectWish): Promise<OpenedProject | string> {
 	try {
 		if (openProject === undefined)
@@ -124,6 +127,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 		new Promise((resolve) => {
 			let current: { path: string; name: string } | undefined;
 			let ranInFile: Array<SpecResult> = [];
+			let hasRunFile = false;
 			let isOver = false;
 			let isFinished = false;
 			const watchdog = new Watchdog();
@@ -138,7 +142,11 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 					message: message + unrun,
 				} as const;
 				if (current === undefined) fail({ path: "", name: lost.name, message, trace: "" });
-				else settle(current.path, [...ranInFile, lost]);
+				else if (hasRunFile && message.includes(OUT_OF_MEMORY)) {
+					// A VM keeps what earlier files have loaded, so this file may fit into a new one.
+					options.onLog?.(`The VM's memory is full, so ${current.path} runs again in a new VM.`, false);
+					queue?.unshift(current.path);
+				} else settle(current.path, [...ranInFile, lost]);
 				void worker.terminate().then(() => resolve());
 			};
 			const arm = (seconds: number): void => {
@@ -162,6 +170,7 @@ export async function runSpecs(options: SpecOptions): Promise<SpecRun> {
 					settle(event.path, event.results);
 					needs.set(event.path, event.needs ?? []);
 					current = undefined;
+					hasRunFile = true;
 				} else if (event.type === "end") isFinished = true;
 			};
 			const worker: WorkerHandle = (options.start ?? startWorker)(

@@ -5,10 +5,6 @@ local notices = import("notices")
 local newSpecRunner = import("specRunner")
 local threads = import("threads")
 
--- A VM never unloads a module, so its heap grows with each spec file, and its memory cannot grow. Above this size in KB
--- the VM ends, and the host starts a new one for the remaining files.
-local MAX_HEAP_KB: number = 128 * 1024
-
 local function emit(event)
 	hostEmit(encode(event))
 end
@@ -40,8 +36,5 @@ while runner.hasTestez do
 		emit({ type = "notice", notice = notice })
 	end)
 	emit({ type = "done", path = path, results = results, needs = runner.needsOf(path) })
-	if gcinfo() > MAX_HEAP_KB then
-		break
-	end
 end
 emit({ type = "end" })

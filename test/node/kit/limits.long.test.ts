@@ -47,3 +47,15 @@ test("spec files that together keep more memory than a VM has all pass", async (
 	assert.deepEqual(run.failures, []);
 	assert.equal(run.passed, 5);
 });
+
+test("a spec file that needs more memory than a VM has fails once", async () => {
+	const greedy = describing(
+		`it("keeps", function() local all = {} for i = 1, 2 do all[i] = buffer.create(600e6) end end)`,
+	);
+	const run = await runFixture({ "bad.spec.luau": greedy, "first.spec.luau": GOOD, "after.spec.luau": GOOD });
+	assert.deepEqual(
+		run.failures.map(({ name }) => name),
+		["bad fixture keeps"],
+	);
+	assert.equal(run.passed, 2);
+});
