@@ -13,7 +13,7 @@ interface CpuLimit {
 	};
 }
 
-/** Work that visits all the data would make this ratio about 100. */
+/** This ratio rises if a call starts to visit all the data. */
 const GROWTH: CpuLimit["ratio"] = { name: "1 MB relative to 1 KB", of: (baton) => baton.at(-1)! / baton[0]! };
 
 /** Keep the table in docs/internals/benchmarks.md equal to these. */
@@ -27,7 +27,7 @@ const LIMITS: ReadonlyArray<CpuLimit> = [
 	},
 	{ row: "Update of one item among them", limit: 10, ratio: GROWTH },
 	{ row: "Save after it", limit: 10, ratio: GROWTH },
-	{ row: "Trade of two such players", limit: 10, ratio: GROWTH },
+	{ row: "Trade of two such players", limit: 6, ratio: GROWTH },
 	{ row: "edit, in deep copies", limit: 3 },
 	{ row: "edit with a path, in equal updates", limit: 3 },
 	{ row: "increment, in equal updates", limit: 0.6 },
