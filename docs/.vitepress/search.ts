@@ -1,8 +1,8 @@
 import type { DefaultTheme } from "vitepress";
 
 /**
- * The settings of the site's search. A query that is exactly the name of an entry of the reference, such as
- * `profile.edit` or `edit`, finds that entry first. For that, names are also indexed whole, as terms that start with `=`.
+ * The settings of the site's search. A query that is exactly a name, such as `profile.edit`, `edit` or `save_failing`,
+ * finds its entry first. For that, names are also indexed whole, as terms that start with `=`.
  *
  * VitePress sends these functions to the browser as text, so they cannot use anything outside themselves.
  */
@@ -10,15 +10,19 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 	options: {
 		tokenize: (text, field) => {
 			const words = text.split(/[\n\r\p{Z}\p{P}]+/u);
-			const isQuery = field === undefined;
-			if (!isQuery && field !== "title") return words;
-			// Luau writes `profile:edit()` and `Baton.trade`.
-			const name = text
+			const withNames = (names: Iterable<string>): Array<string> => [
+				...words,
+				...[...new Set(names)].map((name) => `=${name}`),
+			];
+			// Error types have no heading of their own.
+			if (field === "text") return withNames(text.match(/\b[a-z]+(_[a-z]+)+\b/g) ?? []);
+			if (field === "titles") return words;
+			// This is a heading or a query. Games name the driver as they like, so `playerData:attach()` also means `attach`.
+			const parts = text
 				.trim()
-				.replace(/^Baton\.|\(.*$/gi, "")
-				.replace(":", ".");
-			const names = isQuery ? [name] : new Set([name, name.split(".").at(-1)]);
-			return [...words, ...[...names].map((each) => `=${each}`)];
+				.replace(/(\.new)?\(.*$|\.new$/, "")
+				.split(/[.:]/);
+			return withNames([parts.join("."), parts.at(-1)!]);
 		},
 	},
 	searchOptions: {
@@ -29,7 +33,7 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 			const address = String(id);
 			// Guides rank above generated pages and internals, which repeat the same words many times.
 			if (!term.startsWith("=")) return /\/(api\/|internals\/|reference\/|warnings\.)/.test(address) ? 0.2 : 1;
-			if (!address.includes("/reference/")) return 0;
+			if (!/\/(reference\/|warnings\.)/.test(address)) return 0;
 			// These pages repeat names of the driver and the profile.
 			return /\/reference\/(lockless|kit|chaos)\./.test(address) ? 20 : 50;
 		},

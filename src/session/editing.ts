@@ -181,16 +181,23 @@ export function editedTogether(
 const wrapped = setmetatable(new Map<Callback, Edit>(), { __mode: "kv" });
 
 /**
- * `Then` for the function of a trade or transaction, and otherwise `Else`. TypeScript infers the return type `R` from the
- * call that receives the function, and only those two calls accept false, which cancels.
+ * `Then` for the function of a trade or transaction, and otherwise `Else`. TypeScript infers the return type `R` from
+ * the call that receives the function, and only those two calls accept false, which cancels.
  */
 type IfTrade<R, Then, Else> = false extends R ? Then : Else;
 
 /**
- * Lets the function of a trade, message, receipt or `driver.transaction` change its data in place, like `profile.edit`.
- * Pass the result directly to that call. Returning false cancels a trade or transaction, and returning
- * `NotProcessedYet` before any change declines a receipt. Another value that looks like a cancel causes a warning, and
- * with `strict` it can fail the call. Does not yield. Throws if an argument is invalid.
+ * Lets the function of a trade, message, product or `driver.transaction` change its data in place, like `profile.edit`,
+ * whose `path` it also takes. Pass the result directly to that call. Does not yield. Throws if an argument is invalid.
+ *
+ * - A trade's function receives both players' data, and a transaction's an array of all data. `return false` cancels,
+ *   but a bare `return` commits.
+ * - A product's function receives the data and the receipt. Returning `NotProcessedYet` before any change declines the
+ *   purchase, but a bare `return` grants it.
+ * - A message's function receives the data and the message. Any return consumes the message.
+ *
+ * Another value that looks like a cancel, such as `{ success = false }`, causes the warning `cancel_ignored`, and with
+ * `strict` it can fail the call.
  */
 export function editing<D, M = defined | void, R = D>(
 	change: (data: Draft<D>, second: IfTrade<R, NoInfer<Draft<D>>, M>) => unknown,

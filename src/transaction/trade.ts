@@ -68,16 +68,17 @@ type ReturnNewDataOrWrapInEditing<T extends object> = (
  * Changes two players' data atomically: both change or neither does, even if the server crashes. Both profiles must be
  * open on this server and belong to the same driver.
  *
- * Wrap `mutate` in `editing`, and it changes a writable copy of each player's data in place. Without `editing`, it
- * receives frozen data and must return the new data of both, and may not call `edit`, `update`, `increment` or `set` of
- * these profiles. Either way, it returns false to cancel, and must not yield. Its edits of other profiles become part of
- * the trade. If it throws, `trade` throws the same error and nothing is written.
+ * Usually, `mutate` is wrapped in `editing`, and changes a writable copy of each player's data in place. An unwrapped
+ * function receives frozen data, and returns the new data as an array of two (`{ newA, newB }` in Luau). It may not call
+ * `edit`, `update`, `increment` or `set` of these profiles. Either kind returns false to cancel, and must not yield. Its
+ * edits of other profiles become part of the trade. If it throws, `trade` throws the same error and nothing is written.
  *
  * Both profiles show the outcome as soon as `mutate` returns, and later edits apply on top of it. Yields until the
- * trade is stored: usually one to three seconds, or for a whole outage if there are edits on top. It may first wait up
- * to a minute for write quota. On a busy server, `mutate` also waits for its turn.
+ * trade is stored, usually for one to three seconds. If either profile is edited meanwhile, it waits out a whole outage.
+ * It may first wait up to a minute for write quota. On a busy server, `mutate` also waits for its turn. With
+ * `options.id`, a repeated call commits only once.
  *
- * Returns `committed` or `cancelled`. Errors:
+ * A successful result has the value `committed` or `cancelled`. Errors:
  * - `aborted`: no data changed. `cause` says why.
  * - `undecided`: the outcome is not known yet. Both players may be kicked, and their next loads then finish the trade.
  * - `busy`: a profile is in another trade or transaction, another commit is stuck, or the wait timed out.

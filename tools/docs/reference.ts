@@ -8,11 +8,11 @@ import { constructorSignatures, signaturesOf } from "./signatures.ts";
 const GENERATED =
 	"<!-- npm run docs -- --write generates this page from the declarations that tools/docs/referenceEntries.ts lists -->";
 
-const CONVENTIONS = `In a signature, \`T\` is the type of your data. \`DeepReadonly<T>\` is \`T\` made read-only at any depth, \`Draft<T>\` is writable, and in \`Starter<T>\` any field is optional. In Luau, functions are fields of the \`Baton\` module. The test kit ships no Luau types, so its Luau signatures are translated from TypeScript.
+const CONVENTIONS = `In a signature, \`T\` is the type of your data. \`DeepReadonly<T>\` is \`T\` made read-only at any depth, \`Draft<T>\` is writable, and in \`Starter<T>\` any field is optional. \`FieldOf<T>\` is the name of a required top-level field, and \`NumberFieldOf<T>\` that of a number. In Luau, functions are fields of the \`Baton\` module. The test kit ships no Luau types, so its Luau signatures are translated from TypeScript.
 
-A call that can fail returns a \`Result\`. Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
+A call that can fail returns a [\`Result\`](reference/types.md#result). Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
 
-The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. The site's TypeScript API documents every export. [Monitoring](monitoring.md) lists the metrics, and [Warnings](warnings.md) the warning codes.`;
+The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. On the site, TypeScript API in the sidebar documents every export. [Monitoring](monitoring.md) lists the metrics, and [Warnings](warnings.md) the warning codes.`;
 
 /** Returns a declaration's doc comment as Markdown without its examples, or undefined if it is not for users. */
 function markdownOf(node: ts.NamedDeclaration): string | undefined {
@@ -102,7 +102,7 @@ export function generateReference(): ReadonlyMap<string, string> {
 	const subjects = Object.entries(PAGES);
 	const list = [
 		...subjects.map(([name, { title, summary }]) => `- [${title}](reference/${name}.md): ${summary}`),
-		"- [Types](reference/types.md): the types that the signatures name",
+		"- [Types](reference/types.md): the results, handlers and other named types that games use",
 	];
 	const intro = "These pages list the options and calls that games use, in TypeScript and Luau.";
 	const texts = new Map([["docs/reference.md", pageOf("Reference", [intro, list.join("\n"), CONVENTIONS])]]);

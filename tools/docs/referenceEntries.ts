@@ -202,8 +202,15 @@ export const TYPES: ReadonlyArray<string> = [
 	"src/util/warnings#WarningSeverity",
 ];
 
+const INCREMENT = "increment(\n\tfield: NumberFieldOf<T>,\n\tamount: number\n)";
+const SET = "set<K extends FieldOf<T>>(\n\tfield: K,\n\tvalue: T[K]\n)";
+
 /** TypeScript signatures that replace a declaration which only the compiler can read. */
 export const PLAIN_SIGNATURES: Readonly<Record<string, string>> = {
+	"profile.increment": `profile.${INCREMENT}: Result<DeepReadonly<T>>`,
+	"profile.set": `profile.${SET}: Result<DeepReadonly<T>>`,
+	"lockless.increment": `lockless.${INCREMENT}: Result<undefined>`,
+	"lockless.set": `lockless.${SET}: Result<undefined>`,
 	editing: `// For trade:
 editing(change: (a: Draft<T>, b: Draft<T>) => unknown, path?: EditPath)
 // For driver.transaction:

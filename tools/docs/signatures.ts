@@ -118,7 +118,9 @@ export function signaturesOf(
 				.replace(/\n+/g, "\n");
 		const luau = bare(writer.translate(node));
 		const isLongUnion = luau.length > WIDTH && /= "\w+"( \| "\w+")+$/.test(luau);
-		return blocks(bare(node.getText()), isLongUnion ? luau.replace(/ (\| )?"/g, '\n\t| "') : luau);
+		const shown = isLongUnion ? luau.replace(/ (\| )?"/g, '\n\t| "') : luau;
+		// The declaration of `ErrorType` only selects a union, which both languages write alike.
+		return blocks(name === "ErrorType" ? `${shown};` : bare(node.getText()), shown);
 	}
 	if (ts.isClassDeclaration(node)) {
 		const methods = node.members.filter(ts.isMethodDeclaration);

@@ -9,6 +9,7 @@ const theme: Theme = {
 	setup() {
 		if (inBrowser) {
 			followMovedSection();
+			window.addEventListener("hashchange", followMovedSection);
 			rememberLanguage();
 		}
 		onContentUpdated(showLanguage);

@@ -1,3 +1,5 @@
+import { getScrollOffset } from "vitepress";
+
 /** The name under which the browser remembers the reader's language. */
 const STORED = "baton-language";
 
@@ -35,5 +37,5 @@ export function showLanguage(): void {
 	show(title);
 	const anchor = document.getElementById(decodeURIComponent(location.hash.slice(1)));
 	if (anchor === null) window.scrollTo(0, scrollY);
-	else anchor.scrollIntoView();
+	else window.scrollBy(0, anchor.getBoundingClientRect().top - getScrollOffset());
 }

@@ -16,7 +16,7 @@ const FIRST_RESULTS = {
 	outage: "outages",
 };
 
-/** The entry of the reference that the search must list first for each name. */
+/** The entry that the search must list first for each name. */
 const FIRST_ENTRIES = {
 	"profile.edit": "profile.html#profile-edit",
 	"profile:edit()": "profile.html#profile-edit",
@@ -26,6 +26,10 @@ const FIRST_ENTRIES = {
 	"Baton.transaction": "trades.html#transaction",
 	onChanged: "profile.html#profile-onchanged",
 	maxBytes: "options.html#maxbytes",
+	"playerData:attach": "driver.html#driver-attach",
+	DataDriver: "driver.html#datadriver-new",
+	inbox_full: "errors.html#errortype",
+	save_failing: "warnings.html#save-failing",
 };
 
 /** A released address of each kind: a moved page or section, a section of a page in a folder, and entries. */
@@ -60,7 +64,7 @@ test("the search lists the expected page first", async () => {
 	assert.deepEqual(found, FIRST_RESULTS);
 });
 
-test("a search for a name lists its entry of the reference first", async () => {
+test("a search for a name lists its entry first", async () => {
 	const found: Record<string, string> = {};
 	for (const name of Object.keys(FIRST_ENTRIES))
 		found[name] = (await firstResult(page, site.url, name)).replace("reference/", "");
@@ -76,7 +80,7 @@ test("the top bar leads to the reference with both languages", async () => {
 	assert.deepEqual(await tabs.allTextContents(), ["TypeScript", "Luau"]);
 });
 
-test("each entry of the reference is in its page's outline, and each released anchor leads to one", async () => {
+test("each entry of the reference is in its page's outline, and each forwarded anchor leads to one", async () => {
 	const attributes = async (selector: string, name: string): Promise<Array<string | null>> =>
 		Promise.all((await page.locator(selector).all()).map((each) => each.getAttribute(name)));
 	const addresses = new Set<string>();
@@ -99,6 +103,12 @@ test("released addresses redirect to their new pages", async () => {
 	}
 });
 
+test("a released anchor also redirects on a page that is already open", async () => {
+	await page.goto(`${site.url}reference.html`, { waitUntil: "networkidle" });
+	await page.evaluate('location.hash = "profile-save"');
+	await page.waitForURL(`${site.url}reference/profile.html#profile-save`);
+});
+
 test("a pair of samples is shown as tabs", async () => {
 	await page.goto(`${site.url}trades.html`);
 	assert.deepEqual(await page.locator(".vp-code-group label").allTextContents(), ["TypeScript", "Luau"]);
@@ -112,4 +122,11 @@ test("choosing a language does not scroll away from the clicked sample", async (
 	await tab.click();
 	const moved = Math.abs((await tab.boundingBox())!.y - before);
 	assert.ok(moved < 2, `the page jumped by ${moved} pixels`);
+});
+
+test("with Luau remembered, a link to an entry shows its heading below the top bar", async () => {
+	await page.evaluate('localStorage.setItem("baton-language", "Luau")');
+	await page.goto(`${site.url}reference/driver.html#driver-erase`, { waitUntil: "networkidle" });
+	const { y } = (await page.locator("#driver-erase").boundingBox())!;
+	assert.ok(y > 64 && y < 200, `the heading is at ${y} pixels`);
 });
