@@ -1,4 +1,4 @@
-import MOVED_ENTRIES from "./movedEntries.json";
+import { MOVED_ENTRIES } from "./movedEntries.ts";
 
 /** Pages that a release had, and where each is now. Addresses are from the site's root, without an extension. */
 export const MOVED_PAGES: Readonly<Record<string, string>> = {
@@ -114,7 +114,6 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"upgrading#stored-formats": "internals/names#earlier-releases",
 	"upgrading#the-option-api": "upgrading#the-api-option",
 	"values#check-the-data": "values#validate-the-data",
-	// Up to 0.6.0, the reference was one page.
 	...Object.fromEntries(Object.entries(MOVED_ENTRIES).map(([from, to]) => [`reference#${from}`, `reference/${to}`])),
 };
 

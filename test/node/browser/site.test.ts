@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
-import MOVED_ENTRIES from "../../../docs/.vitepress/movedEntries.json";
+import { MOVED_ENTRIES } from "../../../docs/.vitepress/movedEntries.ts";
 import { PAGES } from "../../../tools/docs/referenceEntries.ts";
 import { buildSite, serveSite } from "../../../tools/docs/site.ts";
 import { startChromium } from "../../../tools/playground/chromium.ts";
