@@ -34,6 +34,8 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 			// Guides rank above generated pages and internals, which repeat the same words many times.
 			if (!term.startsWith("=")) return /\/(api\/|internals\/|reference\/|warnings\.)/.test(address) ? 0.2 : 1;
 			if (!/\/(reference\/|warnings\.)/.test(address)) return 0;
+			// Many calls name an error type, but this entry explains it.
+			if (address.endsWith("#errortype")) return 500;
 			// These pages repeat names of the driver and the profile.
 			return /\/reference\/(lockless|kit|chaos)\./.test(address) ? 20 : 50;
 		},

@@ -37,5 +37,6 @@ export function showLanguage(): void {
 	show(title);
 	const anchor = document.getElementById(decodeURIComponent(location.hash.slice(1)));
 	if (anchor === null) window.scrollTo(0, scrollY);
-	else window.scrollBy(0, anchor.getBoundingClientRect().top - getScrollOffset());
+	// In the next frame, VitePress scrolls to where the anchor was before the tabs changed.
+	else requestAnimationFrame(() => window.scrollBy(0, anchor.getBoundingClientRect().top - getScrollOffset()));
 }
