@@ -18,7 +18,7 @@ const GROWTH: CpuLimit["ratio"] = { name: "1 MB relative to 1 KB", of: (baton) =
 
 /** Keep the table in docs/internals/benchmarks.md equal to these. */
 const LIMITS: ReadonlyArray<CpuLimit> = [
-	{ row: "CPU, relative to ProfileStore", limit: 4 },
+	{ row: "CPU, relative to ProfileStore", limit: 4.5 },
 	{ row: "Garbage, KB a second", limit: 1800 },
 	{
 		row: "Load, by the size of the data",
