@@ -1,5 +1,6 @@
 import type { Bench } from "./cell.ts";
 import type { Limited } from "./limits.ts";
+import { markdownTable } from "./show.ts";
 
 /** A limit of `--cpu`. Times depend on the machine, so only ratios and allocations have one. */
 interface CpuLimit {
@@ -16,7 +17,6 @@ interface CpuLimit {
 /** This ratio rises if a call starts to visit all the data. */
 const GROWTH: CpuLimit["ratio"] = { name: "1 MB relative to 1 KB", of: (baton) => baton.at(-1)! / baton[0]! };
 
-/** Keep the table in docs/internals/benchmarks.md equal to these. */
 const LIMITS: ReadonlyArray<CpuLimit> = [
 	{ row: "CPU, relative to ProfileStore", limit: 4.5 },
 	{ row: "Garbage, KB a second", limit: 1800 },
@@ -35,6 +35,15 @@ const LIMITS: ReadonlyArray<CpuLimit> = [
 	{ row: "scan of Baton.ProfileStore, in deep copies", limit: 1.5 },
 ];
 
+const nameOf = (title: string, ratio: CpuLimit["ratio"]): string =>
+	ratio === undefined ? title : `${title}, ${ratio.name}`;
+
+/** Returns the limits as a Markdown table, for the docs. */
+export function cpuLimitsTable(): string {
+	const lines = LIMITS.map(({ row, limit, ratio }) => [nameOf(row, ratio), String(limit)]);
+	return markdownTable([["Baton's figure", "Limit"], ...lines]);
+}
+
 /** Returns the figures of `--cpu` that have a limit. One whose row is missing is NaN, so that it fails. */
 export function cpuFigures({ rows, cells }: Bench): ReadonlyArray<Limited> {
 	const numbersOf = (row: string, library: string): ReadonlyArray<number> => {
@@ -46,9 +55,8 @@ export function cpuFigures({ rows, cells }: Bench): ReadonlyArray<Limited> {
 		if (found.length === 0) return [{ name: row, value: NaN, limit }];
 		return found.map(({ id, title }) => {
 			const baton = numbersOf(id, "Baton");
-			return ratio === undefined
-				? { name: title, value: Math.max(...baton), limit }
-				: { name: `${title}, ${ratio.name}`, value: ratio.of(baton, numbersOf(id, "ProfileStore")), limit };
+			const value = ratio?.of(baton, numbersOf(id, "ProfileStore")) ?? Math.max(...baton);
+			return { name: nameOf(title, ratio), value, limit };
 		});
 	});
 }

@@ -3,7 +3,7 @@ import { parseArgs } from "node:util";
 import { playPaths } from "../bench/paths.ts";
 import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/play.ts";
 import type { Bench } from "../bench/cell.ts";
-import { cpuFigures } from "../bench/cpuLimits.ts";
+import { cpuFigures, cpuLimitsTable } from "../bench/cpuLimits.ts";
 import { benchDesk } from "../bench/desk.ts";
 import { writeTableTo } from "../bench/document.ts";
 import { benchEconomy } from "../bench/economy.ts";
@@ -85,6 +85,7 @@ async function measureCpu(place: string, write = false): Promise<Bench> {
 	if (write) {
 		writeTable("the README's game", `${machine()}\n\n${benchMarkdown(busy)}`);
 		writeTable("the CPU time", benchMarkdown(calls));
+		writeTable("the limits of --cpu", cpuLimitsTable());
 	}
 	const all = { ...calls, cells: [...busy.cells, ...calls.cells] };
 	checkLimits(cpuFigures(all));

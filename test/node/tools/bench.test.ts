@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Bench } from "../../../tools/bench/cell.ts";
-import { cpuFigures } from "../../../tools/bench/cpuLimits.ts";
+import { cpuFigures, cpuLimitsTable } from "../../../tools/bench/cpuLimits.ts";
 import { withTable } from "../../../tools/bench/document.ts";
 import { missesOf } from "../../../tools/bench/limits.ts";
 import { benchJson, benchMarkdown, crashesText, requestsText } from "../../../tools/bench/show.ts";
+import { fromRoot } from "../../../tools/lib/root.ts";
 
 const NONE = { updates: 0, sets: 0, reads: 0, removes: 0, publishes: 0, subscribes: 0, memory: 0 };
 
@@ -94,4 +96,9 @@ test("--cpu reports a figure above its limit, time that grows with the data, and
 		"A coin: increment, in equal updates: 0.9, but the limit is 0.6",
 	]);
 	assert.ok(missesWith("0.4", [200]).includes("Garbage, KB a second: NaN, but the limit is 1800"));
+});
+
+test("the docs state the limits that --cpu applies", () => {
+	const page = readFileSync(fromRoot("docs/internals/benchmarks.md"), "utf8").replaceAll("\r\n", "\n");
+	assert.ok(page.includes(cpuLimitsTable()), "run npm run bench -- --cpu --write");
 });
