@@ -93,7 +93,6 @@ const REFERENCE = {
 	items: [
 		{ text: "Overview", link: "/reference" },
 		...Object.entries(PAGES).map(([name, { title }]) => ({ text: title, link: `/reference/${name}` })),
-		{ text: "Types", link: "/reference/types" },
 		{ text: "TypeScript API", link: "/api/" },
 	],
 };

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import ts from "typescript";
 import { fromRoot } from "../lib/root.ts";
 import { LuauTypeWriter } from "../release/luauTypes.ts";
-import { EXAMPLES, PAGES, type Source, TYPES } from "./referenceEntries.ts";
+import { EXAMPLES, PAGES, type Source } from "./referenceEntries.ts";
 import { constructorSignatures, signaturesOf } from "./signatures.ts";
 
 const GENERATED =
@@ -54,9 +54,17 @@ function constructorEntryOf(path: string, name: string, writer: LuauTypeWriter):
 	return [`### \`${name}.new()\``, constructorSignatures(node, writer), description];
 }
 
+function typeEntryOf(path: string, name: string, writer: LuauTypeWriter): Array<string> {
+	const [node] = declarationsOf(path, name);
+	if (node === undefined) throw new Error(`${path}#${name} is missing`);
+	const description = markdownOf(node);
+	return [`### \`${name}\``, signaturesOf([node], "", writer), ...(description !== undefined ? [description] : [])];
+}
+
 function entriesOf([declaration, prefix = ""]: Source, writer: LuauTypeWriter): Array<string> {
 	const [path, name, member] = declaration.split("#") as [string, string, string?];
 	if (member === "new") return constructorEntryOf(path, name, writer);
+	if (member === "*") return typeEntryOf(path, name, writer);
 	const nodes = declarationsOf(path, name)
 		.flatMap((node): ReadonlyArray<ts.NamedDeclaration> =>
 			ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? node.members : [node],
@@ -84,14 +92,6 @@ function entriesOf([declaration, prefix = ""]: Source, writer: LuauTypeWriter): 
 	return entries;
 }
 
-function typeEntryOf(declaration: string, writer: LuauTypeWriter): Array<string> {
-	const [path, name] = declaration.split("#") as [string, string];
-	const [node] = declarationsOf(path, name);
-	if (node === undefined) throw new Error(`${declaration} is missing`);
-	const description = markdownOf(node);
-	return [`### \`${name}\``, signaturesOf([node], "", writer), ...(description !== undefined ? [description] : [])];
-}
-
 function pageOf(title: string, parts: ReadonlyArray<string>): string {
 	return `${[GENERATED, `# ${title}`, ...parts].join("\n\n")}\n`;
 }
@@ -100,10 +100,7 @@ function pageOf(title: string, parts: ReadonlyArray<string>): string {
 export function generateReference(): ReadonlyMap<string, string> {
 	const writer = new LuauTypeWriter();
 	const subjects = Object.entries(PAGES);
-	const list = [
-		...subjects.map(([name, { title, summary }]) => `- [${title}](reference/${name}.md): ${summary}`),
-		"- [Types](reference/types.md): the results, handlers and other named types that games use",
-	];
+	const list = subjects.map(([name, { title, summary }]) => `- [${title}](reference/${name}.md): ${summary}`);
 	const intro = "These pages list the options and calls that games use, in TypeScript and Luau.";
 	const texts = new Map([["docs/reference.md", pageOf("Reference", [intro, list.join("\n"), CONVENTIONS])]]);
 	for (const [name, { title, sections }] of subjects) {
@@ -113,6 +110,5 @@ export function generateReference(): ReadonlyMap<string, string> {
 		]);
 		texts.set(`docs/reference/${name}.md`, pageOf(title, parts));
 	}
-	const types = TYPES.flatMap((declaration) => typeEntryOf(declaration, writer));
-	return texts.set("docs/reference/types.md", pageOf("Types", ["## By name", ...types]));
+	return texts;
 }

@@ -1,6 +1,6 @@
 /**
  * A declaration as `file#name`, or one member as `file#name#member`. Members are listed with `prefix` before their
- * names. The member `new` is a class's constructor.
+ * names. The member `new` is a class's constructor, and `*` shows a whole type as one entry.
  */
 export type Source = readonly [declaration: string, prefix?: string];
 
@@ -12,7 +12,56 @@ export interface ReferencePage {
 	readonly sections: Readonly<Record<string, ReadonlyArray<Source>>>;
 }
 
-/** The pages of `docs/reference` by their file's name, except for that of {@link TYPES}. */
+/** The types that the signatures name, as `file#name`. */
+const TYPES: ReadonlyArray<string> = [
+	"src/backend/factory#BackendFactory",
+	"src/util/warnings#BatonWarning",
+	"src/session/editing#EditPath",
+	"src/driver/erase#ErasureTemplate",
+	"src/escrow/types#EscrowDefinition",
+	"src/escrow/types#EscrowOutcome",
+	"kit/cloud/faults#Fault",
+	"kit/cloud/faults#FaultEffect",
+	"kit/cloud/faults#FaultHandle",
+	"src/driver/monitoring#Health",
+	"src/legacy/importLegacy#ImportLegacy",
+	"src/leaderboard/leaderboard#LeaderboardOptions",
+	"src/replication/leaderstats#LeaderstatsOptions",
+	"src/errors#LockHolder",
+	"src/util/metrics#MetricHandler",
+	"src/data/migrations#Migration",
+	"src/legacy/fromProfileStore#ProfileExtras",
+	"src/driver/observers#ProfileObserver",
+	"src/leaderboard/boardStore#RankedUser",
+	"src/receipts/receipts#ReceiptHandler",
+	"src/receipts/receipts#ReceiptHandlers",
+	"src/backend/backend#RecordVersion",
+	"src/client/receiver#Replica",
+	"src/result#Result",
+	"src/errors#RobloxErrorKind",
+	"src/data/robloxValues#RobloxValue",
+	"src/backend/http/options#SecretHeader",
+	"kit/cloud/latency#ServiceName",
+	"src/driver/monitoring#ServiceStatus",
+	"src/driver/sessionEnd#SessionEndHandler",
+	"src/driver/sessionEnd#SessionEndReason",
+	"src/escrow/types#StockDefinition",
+	"kit/cloud/datastore/stored-keys#StoredInfo",
+	"kit/cloud/datastore/stored-keys#StoredKeys",
+	"src/driver/options#StudioMode",
+	"kit/api/host#Supplied",
+	"kit/cloud/switches#Switches",
+	"src/transaction/trade#TradeChange",
+	"src/transaction/trade#TradeOptions",
+	"src/dropIn/storeTypes#TradeProblem",
+	"src/dropIn/storeTypes#Trader",
+	"src/transaction/context#Transactable",
+	"src/transaction/options#TransactionOutcome",
+	"src/platform/user#UserLike",
+	"src/util/warnings#WarningSeverity",
+];
+
+/** The pages of `docs/reference` by their file's name. */
 export const PAGES: Readonly<Record<string, ReferencePage>> = {
 	options: {
 		title: "Driver options",
@@ -151,66 +200,15 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 			"Chaos rules": [["kit/chaos/chaos#Calm", "calm."]],
 		},
 	},
+	types: {
+		title: "Types",
+		summary: "the results, handlers and other named types that games use",
+		sections: { "By name": TYPES.map((type) => [`${type}#*`]) },
+	},
 };
-
-/** The types that the signatures name, as `file#name`. Each is shown whole. */
-export const TYPES: ReadonlyArray<string> = [
-	"src/backend/factory#BackendFactory",
-	"src/util/warnings#BatonWarning",
-	"src/session/editing#EditPath",
-	"src/driver/erase#ErasureTemplate",
-	"src/escrow/types#EscrowDefinition",
-	"src/escrow/types#EscrowOutcome",
-	"kit/cloud/faults#Fault",
-	"kit/cloud/faults#FaultEffect",
-	"kit/cloud/faults#FaultHandle",
-	"src/driver/monitoring#Health",
-	"src/legacy/importLegacy#ImportLegacy",
-	"src/leaderboard/leaderboard#LeaderboardOptions",
-	"src/replication/leaderstats#LeaderstatsOptions",
-	"src/errors#LockHolder",
-	"src/util/metrics#MetricHandler",
-	"src/data/migrations#Migration",
-	"src/legacy/fromProfileStore#ProfileExtras",
-	"src/driver/observers#ProfileObserver",
-	"src/leaderboard/boardStore#RankedUser",
-	"src/receipts/receipts#ReceiptHandler",
-	"src/receipts/receipts#ReceiptHandlers",
-	"src/backend/backend#RecordVersion",
-	"src/client/receiver#Replica",
-	"src/result#Result",
-	"src/errors#RobloxErrorKind",
-	"src/data/robloxValues#RobloxValue",
-	"src/backend/http/options#SecretHeader",
-	"kit/cloud/latency#ServiceName",
-	"src/driver/monitoring#ServiceStatus",
-	"src/driver/sessionEnd#SessionEndHandler",
-	"src/driver/sessionEnd#SessionEndReason",
-	"src/escrow/types#StockDefinition",
-	"kit/cloud/datastore/stored-keys#StoredInfo",
-	"kit/cloud/datastore/stored-keys#StoredKeys",
-	"src/driver/options#StudioMode",
-	"kit/api/host#Supplied",
-	"kit/cloud/switches#Switches",
-	"src/transaction/trade#TradeChange",
-	"src/transaction/trade#TradeOptions",
-	"src/dropIn/storeTypes#TradeProblem",
-	"src/dropIn/storeTypes#Trader",
-	"src/transaction/context#Transactable",
-	"src/transaction/options#TransactionOutcome",
-	"src/platform/user#UserLike",
-	"src/util/warnings#WarningSeverity",
-];
-
-const INCREMENT = "increment(\n\tfield: NumberFieldOf<T>,\n\tamount: number\n)";
-const SET = "set<K extends FieldOf<T>>(\n\tfield: K,\n\tvalue: T[K]\n)";
 
 /** TypeScript signatures that replace a declaration which only the compiler can read. */
 export const PLAIN_SIGNATURES: Readonly<Record<string, string>> = {
-	"profile.increment": `profile.${INCREMENT}: Result<DeepReadonly<T>>`,
-	"profile.set": `profile.${SET}: Result<DeepReadonly<T>>`,
-	"lockless.increment": `lockless.${INCREMENT}: Result<undefined>`,
-	"lockless.set": `lockless.${SET}: Result<undefined>`,
 	editing: `// For trade:
 editing(change: (a: Draft<T>, b: Draft<T>) => unknown, path?: EditPath)
 // For driver.transaction:

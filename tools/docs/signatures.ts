@@ -55,13 +55,14 @@ function parametersOf(node: ts.SignatureDeclaration): ReadonlyArray<ts.Parameter
 	return node.parameters.filter((parameter) => parameter.name.getText() !== "this");
 }
 
+/** A method may infer the data's type again as `D`, from its `this`. To a caller, that is `T`. */
 function typeScriptCall(node: ts.SignatureDeclaration, prefix: string): string {
-	const generics = node.typeParameters?.map((each) => oneLine(each.getText())).join(", ");
+	const generics = (node.typeParameters ?? []).map((each) => oneLine(each.getText())).filter((each) => each !== "D");
 	return formatCall(
-		`${prefix}${node.name!.getText()}${generics !== undefined ? `<${generics}>` : ""}`,
+		`${prefix}${node.name!.getText()}${generics.length > 0 ? `<${generics.join(", ")}>` : ""}`,
 		parametersOf(node).map((parameter) => `${nameOfParameter(parameter)}: ${typeOf(parameter)}`),
 		`: ${oneLine(node.type!.getText())}`,
-	);
+	).replace(/\bD\b/g, "T");
 }
 
 /** Rewrites a Luau function type as a call, with a colon in place of `self`. */

@@ -84,7 +84,7 @@ test("each entry of the reference is in its page's outline, and each forwarded a
 	const attributes = async (selector: string, name: string): Promise<Array<string | null>> =>
 		Promise.all((await page.locator(selector).all()).map((each) => each.getAttribute(name)));
 	const addresses = new Set<string>();
-	for (const name of [...Object.keys(PAGES), "types"]) {
+	for (const name of Object.keys(PAGES)) {
 		await page.goto(`${site.url}reference/${name}.html`, { waitUntil: "networkidle" });
 		const anchors = (await attributes(".vp-doc :is(h2, h3)", "id")).map((id) => `#${id}`);
 		assert.deepEqual(await attributes(".VPDocAsideOutline .outline-link", "href"), anchors);
