@@ -32,6 +32,8 @@ jobs:
                     - mutate -- --search
                     - models
                     - test:chaos
+                    # A build that differs from itself has a game that its seed does not replay.
+                    - simulate -- --compare HEAD
         steps:
             - uses: actions/checkout@v7
               with:
