@@ -115,7 +115,10 @@ async function breakFiles(words: ReadonlyArray<string>): Promise<void> {
 	const files = filesBelow("src", ".ts")
 		.filter((file) => !file.endsWith("/index.ts"))
 		.filter((file) => changed.includes(file) || words.some((word) => file.includes(word)));
-	if (files.length === 0) throw new StepFailure("No file of src/ is meant: name one, or a part of its path.");
+	if (files.length === 0) {
+		if (words.length > 0) throw new StepFailure(`No path in src/ contains "${words.join('" or "')}".`);
+		return print(`Nothing to mutate: no code in src/ differs from ${values.changed}.`);
+	}
 	const place = await makeSpecPlace();
 	const specs = specFiles().map(moduleOf);
 	const seeds = values.search === true ? seedsOr(SEEDS.file) : undefined;

@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { runNode, runProgram } from "../../../tools/lib/process.ts";
+import { fromRoot } from "../../../tools/lib/root.ts";
 import { generate } from "../../../tools/mutate/generate.ts";
 import { Catches, chooseSpecs, huntFile } from "../../../tools/mutate/huntFile.ts";
 import { huntBuilds, type Hunts } from "../../../tools/mutate/huntBuilds.ts";
 import { huntRules, isCaught, linesOn, readRuleMutants } from "../../../tools/mutate/huntRules.ts";
 import { survivorTable } from "../../../tools/mutate/show.ts";
 import { describing, withPlace } from "../support/fixture.ts";
+import { tempFolder } from "../support/tempFolder.ts";
 
 const CODE = `export function pay(coins: number, price: number, shop: { sold: number }): number {
 	if (coins < price) return coins;
@@ -150,4 +153,18 @@ end }`,
 		},
 		"Baton",
 	);
+});
+
+test("--changed passes if no source file has changed, and a word that matches no file fails", async () => {
+	// An empty repository, so that edits in this clone do not count.
+	const env = { ...process.env, GIT_DIR: tempFolder(), GIT_WORK_TREE: fromRoot() };
+	await runProgram("git", ["init"], { env });
+	const emptyTree = (await runProgram("git", ["write-tree"], { env })).output.trim();
+	const run = (word: string) => runNode(["--import", "tsx", fromRoot("tools/cli/mutate.ts"), word], { env });
+	const unchanged = await run(`--changed=${emptyTree}`);
+	assert.equal(unchanged.code, 0, unchanged.output);
+	assert.match(unchanged.output, /Nothing to mutate/);
+	const misspelled = await run("ownershop");
+	assert.equal(misspelled.code, 1);
+	assert.match(misspelled.output, /No path in src\/ contains "ownershop"/);
 });
