@@ -37,8 +37,6 @@ export class Runner {
 	private stop: (() => void) | undefined;
 	private held = new Array<() => void>();
 	private readonly owners = new WeakMap<thread, EmulatedScript>();
-	/** Keeps destroyed scripts' threads, since weak tables would otherwise make a game depend on the garbage collector. */
-	private readonly abandoned = new Set<thread>();
 	/** Owns every thread that no other script has made; it is never destroyed. */
 	private readonly mainScript = new EmulatedScript();
 	/** The owner of the thread that was resumed last and still runs. */
@@ -88,10 +86,7 @@ export class Runner {
 		}
 		if (coroutine.status(thread) !== "suspended") return;
 		const owner = this.owners.get(thread) ?? this.mainScript;
-		if (owner.isDestroyed) {
-			this.abandoned.add(thread);
-			return;
-		}
+		if (owner.isDestroyed) return;
 		this.steps += 1;
 		const { running, resumedScript } = this;
 		const outer = running.current;

@@ -71,6 +71,11 @@ export class EverydayGame {
 	private readonly erased = new Set<number>();
 	/** The keys that an erasure or a restore was started for. */
 	private readonly replaced = new Set<string>();
+	/**
+	 * The scripts' threads. A shutdown waits for a destroyed script's call until its thread is collected, so without
+	 * these references the garbage collector would change the game.
+	 */
+	private readonly threads = new Set<thread>();
 	private readonly edits: Judge;
 	private made = 0;
 
@@ -205,7 +210,10 @@ export class EverydayGame {
 	}
 
 	private call({ server }: Place, body: () => unknown): void {
-		const caller = server.startScript(body);
+		const caller = server.startScript(() => {
+			this.threads.add(coroutine.running());
+			body();
+		});
 		const seconds = this.random.between(0, 1) ** 2;
 		if (this.random.chance(0.5)) this.world.after(seconds, () => caller.destroy());
 	}

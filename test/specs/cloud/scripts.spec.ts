@@ -37,24 +37,6 @@ export = () => {
 		expect(survivors(false)).to.equal("");
 	});
 
-	it("a destroyed script's waiting thread stays suspended, whenever the garbage collector runs", () => {
-		withServer({}, (server, world) => {
-			const weak = setmetatable({} as { thread?: thread; garbage?: object }, { __mode: "v" });
-			const tool = server.startScript(() => {
-				weak.thread = coroutine.running();
-				server.task.wait(1);
-			});
-			tool.destroy();
-			world.wait(2);
-			// A collection that is under way may already have marked the thread.
-			for (let cycle = 0; cycle < 2; cycle++) {
-				weak.garbage = {};
-				while (weak.garbage !== undefined) table.create(1000);
-			}
-			expect(weak.thread && coroutine.status(weak.thread)).to.equal("suspended");
-		});
-	});
-
 	describe("ownedTasks", () => {
 		it("starts threads that outlive the calling script", () => {
 			expect(survivors(true)).to.equal("signal message delay defer coroutine spawn close");

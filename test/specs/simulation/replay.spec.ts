@@ -1,4 +1,8 @@
 import { Injection } from "../../../kit/chaos/injections";
+import { SeededRandom } from "../../../kit/cloud/random";
+import { World } from "../../../kit/cloud/world";
+import { Findings } from "../../simulation/common/sideGame";
+import { EverydayGame } from "../../simulation/everyday/everydayGame";
 import { playSeed, SeedOptions, SeedReport } from "../../simulation/runSeed";
 import { shrink } from "../../../kit/chaos/shrink";
 import { hashOf } from "../../simulation/traceHash";
@@ -34,6 +38,23 @@ function namesOf({ injections }: SeedReport): string {
 	return injections.map(({ name }) => name).join();
 }
 
+/** Allocates until a whole collection has run, since Luau cannot request one. */
+function collectGarbage(): void {
+	const weak: { garbage?: object } = setmetatable({}, { __mode: "v" });
+	for (let cycle = 0; cycle < 2; cycle++) {
+		weak.garbage = {};
+		while (weak.garbage !== undefined) table.create(1000);
+	}
+}
+
+/** Returns the trace hash of an `everyday` game that calls `between` every 10 s of its first 2 minutes. */
+function playEveryday(seed: number, between: () => void): string {
+	const world = new World({ seed });
+	for (let seconds = 10; seconds <= 120; seconds += 10) world.after(seconds, between);
+	world.run(() => new EverydayGame(world, new SeededRandom(seed), new Findings(world)).play());
+	return hashOf(world.trace.toText());
+}
+
 // What a failing seed tells: the same game again, and as little as possible of what has to go wrong in it.
 export = () => {
 	it("the same seed plays the same game, call by call [long]", () => {
@@ -42,6 +63,12 @@ export = () => {
 			expect(hash).to.equal(hashOf(playSeed(seed).trace()));
 			expect(hash === hashOf(playSeed(seed + 1).trace())).to.equal(false);
 		}
+	});
+
+	it("a game with destroyed scripts does not depend on the garbage collector [long]", () => {
+		// In these seeds, a server shuts down after a script was destroyed during a call.
+		for (const seed of [17, 18, 24])
+			expect(playEveryday(seed, collectGarbage)).to.equal(playEveryday(seed, () => {}));
 	});
 
 	it("what is spared does not happen [long]", () => {
