@@ -1,4 +1,5 @@
 import { Claim, Ownership, StoppedProof, ownershipOf } from "../../../src/record/ownership";
+import { FENCED_SEQ } from "../../../src/record/shape";
 import { StoredLock } from "../../../src/record/types";
 import { claim, lock } from "./records";
 
@@ -106,10 +107,52 @@ export = () => {
 				expect(verdict(held, 1000, claim({ stoppedProof: proof }))).to.equal("held");
 			}
 		});
+
+		it("accepts the proof after crash recovery has fenced the lock", () => {
+			const fenced = lock({ Presence: true, Seq: FENCED_SEQ });
+			expect(verdict(fenced, 1000, claim({ stoppedProof: proof }))).to.equal("stopped");
+		});
+
+		it("ignores a proof and a missing heartbeat once the holder may be alive", () => {
+			const flagged = lock({ Presence: true });
+			for (const holds of [true, false]) {
+				const proved = claim({ stoppedProof: proof, holds: () => holds });
+				expect(verdict(flagged, 1000, proved)).to.equal(holds ? "stopped" : "held");
+				const silent = claim({ storeNow: 1e6, asksPresence: true, silentToken: "t1", holds: () => holds });
+				expect(verdict(flagged, 1000, silent)).to.equal(holds ? "stale" : "held");
+			}
+		});
+	});
+
+	describe("a drop-in's load", () => {
+		it("takes an overdue lock although its holder has saved since, but not a newer lock", () => {
+			const by = claim({ stoppedProof: { ...proof, isOverdue: true } });
+			expect(verdict(lock({ Seq: 1, Time: 1001 }), 1000, by)).to.equal("stale");
+			expect(verdict(lock({ Turn: 2 }), 1000, by)).to.equal("held");
+		});
+	});
+
+	describe("an original library's lock", () => {
+		const foreign = lock({ Foreign: true });
+
+		it("does not expire by Baton's rules, and is no orphan on its own server", () => {
+			expect(verdict(foreign, 0, claim({ storeNow: 1e6 }))).to.equal("held");
+			expect(verdict(foreign, 1000, claim({ jobId: foreign.JobId }))).to.equal("held");
+		});
+
+		it("is taken immediately in Studio's own data", () => {
+			expect(verdict(foreign, 1000, claim({ anyLock: true }))).to.equal("stale");
+		});
 	});
 
 	describe("a transaction's lock", () => {
 		const tx = lock({ Tx: true, Presence: true });
+
+		it("never expires by the wall clock if the store has no clock", () => {
+			const by = claim({ hasStoreTime: false, wallNow: 1e6, txTtlSeconds: 10 });
+			expect(verdict(tx, undefined, by)).to.equal("held");
+			expect(verdict(tx, undefined, { ...by, expiredTxTurn: 1 })).to.equal("stale");
+		});
 
 		it("is not touched by presence, proof or the session's age", () => {
 			expect(verdict(tx, 1000, claim({ stoppedProof: proof }))).to.equal("held");
