@@ -45,10 +45,10 @@ const row = (id: string, title: string, points: ReadonlyArray<string>): Row => (
 export const cpuRows: ReadonlyArray<Row> = [
 	row("cpu-load", "Load, by the size of the data", sizes),
 	row("cpu-load-fill", "The same with a `fill` that visits each item", sizes),
-	row("cpu-update", "Update of one item among them", sizes),
-	row("cpu-save", "Save after it", sizes),
+	row("cpu-update", "Update of one item", sizes),
+	row("cpu-save", "Save after one update", sizes),
 	row("cpu-stretch", "Longest stretch of it between two yields, with 1 MB", STRETCHES),
-	row("cpu-trade", "Trade of two such players", sizes),
+	row("cpu-trade", "Trade, by the size of the data", sizes),
 	row("cpu-flush", "Flush of 10 updates of a shared key", sizes),
 	row("cpu-crowd-load", "Load of 1 KB, by the players on the server", crowds),
 	row("cpu-crowd-update", "Update of one item in 1 KB", crowds),

@@ -81,7 +81,7 @@ test("--cpu reports a figure above its limit, time that grows with the data, and
 	const missesWith = (ratios: string, micros: Array<number>): Array<string> => {
 		const rows = [
 			{ id: "coin", part: "cpu", title: "A coin: increment, in equal updates" },
-			{ id: "save", part: "cpu", title: "Save after it" },
+			{ id: "save", part: "cpu", title: "Save after one update" },
 		] as const;
 		const cells = [
 			{ row: "coin", library: "Baton", text: ratios },
@@ -92,7 +92,7 @@ test("--cpu reports a figure above its limit, time that grows with the data, and
 	const measured = (miss: string): boolean => !miss.includes("NaN");
 	assert.deepEqual(missesWith("0.4 / 0.6", [200, 900]).filter(measured), []);
 	assert.deepEqual(missesWith("0.4 / 0.9", [200, 9000]).filter(measured), [
-		"Save after it, 1 MB relative to 1 KB: 45, but the limit is 10",
+		"Save after one update, 1 MB relative to 1 KB: 45, but the limit is 10",
 		"A coin: increment, in equal updates: 0.9, but the limit is 0.6",
 	]);
 	assert.ok(missesWith("0.4", [200]).includes("Garbage, KB a second: NaN, but the limit is 1800"));
