@@ -1,3 +1,4 @@
+import { collectGarbage } from "../../kit/cloud/garbage";
 import { simulate } from "../../kit/cloud/simulate";
 import { OutageFigures } from "./figures";
 import { TradingGame, TradingServer } from "./tradingServer";
@@ -14,18 +15,8 @@ export interface OutagePlan {
 	readonly minutes: ReadonlyArray<number>;
 }
 
-/** Kilobytes in use. Luau collects only while something is allocated; a weak table shows when a cycle is over. */
-function heapKb(): number {
-	let least = math.huge;
-	for (let cycle = 0; cycle < 4; cycle++) {
-		const weak = setmetatable([{}], { __mode: "v" });
-		while (weak[0] !== undefined) {
-			table.create(16);
-			least = math.min(least, gcinfo());
-		}
-	}
-	return least;
-}
+/** Returns the kilobytes in use, without garbage. */
+const heapKb = (): number => collectGarbage(4);
 
 /** The data stores fail in the middle of a trade, while all play on and try further trades. */
 export function measureOutage({ game: name, seed, minutes }: OutagePlan): OutageFigures {

@@ -1,3 +1,4 @@
+import { collectGarbage } from "../../../kit/cloud/garbage";
 import { simulate, withServer } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { thrownBy } from "../assertions";
@@ -21,8 +22,7 @@ export = () => {
 				world.startServer();
 				world.wait(1);
 				world.forgetPast();
-				// Luau collects only while something is allocated.
-				for (let step = 0; step < 2e6 && weak[0] !== undefined; step++) table.create(64);
+				collectGarbage(4);
 				expect(weak[0]).to.equal(undefined);
 			});
 		});

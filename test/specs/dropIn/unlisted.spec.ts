@@ -1,3 +1,4 @@
+import { collectGarbage } from "../../../kit/cloud/garbage";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { same } from "../assertions";
 import { AFTER, loaded, play, textOf } from "./market";
@@ -45,11 +46,7 @@ export = () => {
 				return cat.Data.pets;
 			});
 			world.wait(200);
-			for (let cycles = 0; cycles < 3; cycles++) {
-				const garbage = setmetatable([{}], { __mode: "v" });
-				// Large blocks would outrun the collector, and fill the heap.
-				for (let tries = 0; tries < 2_000_000 && !garbage.isEmpty(); tries++) buffer.create(250);
-			}
+			collectGarbage(3);
 			same(
 				lobby.server.run(() => trade(() => pets.push(ann.Data.pets.pop()!))),
 				"false ended",

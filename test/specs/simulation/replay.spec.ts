@@ -1,4 +1,5 @@
 import { Injection } from "../../../kit/chaos/injections";
+import { collectGarbage } from "../../../kit/cloud/garbage";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";
 import { Findings } from "../../simulation/common/sideGame";
@@ -38,17 +39,8 @@ function namesOf({ injections }: SeedReport): string {
 	return injections.map(({ name }) => name).join();
 }
 
-/** Allocates until a whole collection has run, since Luau cannot request one. */
-function collectGarbage(): void {
-	const weak: { garbage?: object } = setmetatable({}, { __mode: "v" });
-	for (let cycle = 0; cycle < 2; cycle++) {
-		weak.garbage = {};
-		while (weak.garbage !== undefined) table.create(1000);
-	}
-}
-
 /** Returns the trace hash of an `everyday` game that calls `between` every 10 s of its first 2 minutes. */
-function playEveryday(seed: number, between: () => void): string {
+function hashOfEveryday(seed: number, between: () => void): string {
 	const world = new World({ seed });
 	for (let seconds = 10; seconds <= 120; seconds += 10) world.after(seconds, between);
 	world.run(() => new EverydayGame(world, new SeededRandom(seed), new Findings(world)).play());
@@ -66,9 +58,9 @@ export = () => {
 	});
 
 	it("a game with destroyed scripts does not depend on the garbage collector [long]", () => {
-		// In these seeds, a server shuts down after a script was destroyed during a call.
+		// These seeds differ unless the game keeps its scripts' threads.
 		for (const seed of [17, 18, 24])
-			expect(playEveryday(seed, collectGarbage)).to.equal(playEveryday(seed, () => {}));
+			expect(hashOfEveryday(seed, () => collectGarbage(2))).to.equal(hashOfEveryday(seed, () => {}));
 	});
 
 	it("what is spared does not happen [long]", () => {
