@@ -136,18 +136,18 @@ function checkSendable(look: Look, toHandler: boolean): void {
 	);
 }
 
-/** Reads the record that a send is for. Suggests `--from` if `who` has none, and seems to be a file. */
-async function lookAtRecipient(desk: Desk, request: Request, who: Target["who"], messageId?: string): Promise<Look> {
-	const looking = desk.look(who, { messageId });
-	if (request.from !== undefined || request.create === true || !LIST_FILE.test(String(who))) return looking;
-	const advice = `"${who}" looks like a file. To send to the players in it, put --from before its name`;
-	const look = await looking.catch((error: unknown) => {
-		// A file's path can be too long for a key.
-		throw error instanceof DeskError && error.type === "invalid_key" ? new DeskError(error.type, advice) : error;
+/** Returns the advice to use `--from`, if the recipient `who` seems to be a file. */
+function fileAdvice({ from, create }: Request, who: Target["who"]): string | undefined {
+	if (from !== undefined || create === true || !LIST_FILE.test(String(who))) return undefined;
+	return `"${who}" looks like a file. To send to the players in it, put --from before its name`;
+}
+
+/** Awaits `call`. If that rejects its key as unknown or invalid, any `advice` replaces the error's message. */
+function withAdvice<T>(call: Promise<T>, advice: string | undefined): Promise<T> {
+	return call.catch((error: unknown) => {
+		const isBadKey = error instanceof DeskError && (error.type === "not_found" || error.type === "invalid_key");
+		throw isBadKey && advice !== undefined ? new DeskError(error.type, `Nothing was sent: ${advice}`) : error;
 	});
-	// Only warn, since the name may be a new key of the game.
-	if (look.kind === "nothing") process.emitWarning(advice, "BatonWarning");
-	return look;
 }
 
 export function sending(desk: Desk, request: Request, [message, ...words]: Lines): Action {
@@ -179,7 +179,8 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 		columns,
 		againNote: FORGOTTEN,
 		preview: async (target, messageId) => {
-			const look = await lookAtRecipient(desk, request, target.who, messageId);
+			const advice = fileAdvice(request, target.who);
+			const look = await withAdvice(desk.look(target.who, { messageId }), advice);
 			const { key, kind, sharing } = look;
 			if (look.usedAt !== undefined) return { key, ...DONE_BEFORE };
 			checkSendable(look, toHandler);
@@ -193,13 +194,16 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 					? { key, lines: [...lines, doubt], notes: [...bare, "only for a DataDriver"] }
 					: { key, lines, notes: bare };
 			}
+			// Only warn, since the name may be a new key of the game.
+			if (kind === "nothing" && advice !== undefined) process.emitWarning(advice, "BatonWarning");
 			const [found] = lookWords(look);
 			if (create === false) throw new DeskError("not_found", `${found!} To send anyway, add --create`);
 			return { key, lines: [...lines, found!], notes: [...bare, "without a record"] };
 		},
 		run: async (target, id) => {
 			const value = valueOf(target);
-			const sent = await desk.send(target.who, message!, value, id, { create });
+			const advice = fileAdvice(request, target.who);
+			const sent = await withAdvice(desk.send(target.who, message!, value, id, { create }), advice);
 			return { status: sent.repeated ? "repeated" : "done", ...reportOf(sent, id, value) };
 		},
 		changeSince: ({ args }, target) => {

@@ -143,7 +143,7 @@ function reportOf(action: Action, rows: ReadonlyArray<Row>, id: string, { out }:
 	if (touched.length > 0) lines.push(`${tallyWords(tally(touched))} The detail of each row names them.`);
 	if ("failed" in counts) lines.push("The same command retries the failed rows, and applies no row twice.");
 	if ("repeated" in counts && action.idNames === "this write") lines.push(AGAIN);
-	if (action.isUndoable === true)
+	if (action.isUndoable === true && ("done" in counts || "repeated" in counts))
 		lines.push(`To undo this: baton undo --from <the same file> --id ${JSON.stringify(id)}`);
 	return { value: { id, counts, rows: results }, lines, hasFailed: "failed" in counts };
 }

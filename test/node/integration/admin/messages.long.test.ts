@@ -29,8 +29,8 @@ test("send suggests --from for a file's name, unless that is a key", () =>
 		] as const) {
 			const { code, output } = await scene.baton("send", file, "grant", "500", "--yes", "--json");
 			assert.equal(code, 1, output);
-			assert.match(output, new RegExp(`"type":"${type}"`));
-			assert.match(output, /put --from before its name/);
+			assert.match(output, new RegExp(`"type":"${type}".*put --from before its name`));
+			assert.doesNotMatch(output, /--create/);
 		}
 		assert.match((await scene.baton("send", "outage-17.CSV", "grant", "500")).output, /put --from before/);
 

@@ -154,3 +154,17 @@ test("a list runs again after a backup is restored, although the audit log has e
 		for (const log of ["baton-audit.jsonl", "other.jsonl"])
 			assert.match(await run("undo", "--audit-log", log), /^52 repeated\./m);
 	}));
+
+test("a bulk restore suggests undo only if it has restored a row", () =>
+	DeskScene.during(built, async (scene) => {
+		await scene.exploit(1);
+		const restore = async (rows: string): Promise<string> => {
+			scene.save("list.csv", rows);
+			return (await scene.baton("restore", "--from", "list.csv", scene.before.toISOString(), "--yes")).output;
+		};
+		const failed = await restore("404\n");
+		assert.match(failed, /1 failed/);
+		assert.doesNotMatch(failed, /To undo this/);
+		assert.match(await restore("404\n1001\n"), /1 done[^]*To undo this/);
+		assert.match(await restore("404\n1001\n"), /1 repeated[^]*To undo this/);
+	}));
