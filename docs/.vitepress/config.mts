@@ -114,6 +114,7 @@ const INTERNALS = [
 			{ text: "The escrow protocol", link: "/internals/escrow-protocol" },
 			{ text: "Shared records", link: "/internals/shared-records" },
 			{ text: "Failure bounds", link: "/internals/bounds" },
+			{ text: "Edge cases of edits", link: "/internals/edits" },
 			{ text: "Stored formats", link: "/internals/names" },
 			{ text: "Testing Baton", link: "/internals/cloud" },
 			{ text: "The random search", link: "/internals/search" },
