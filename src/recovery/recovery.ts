@@ -91,8 +91,8 @@ export class Recovery {
 
 	/** Returns true if a stored value is a well-formed journal with `token`. Does not yield. */
 	public static valid(value: unknown, token: string): value is Journal {
-		checkColon(this, Recovery);
-		return isJournal(value, token);
+		// The specification and released Luau programs call this with a dot, which shifts the arguments by one.
+		return token === undefined ? isJournal(this, value as string) : isJournal(value, token);
 	}
 
 	/**

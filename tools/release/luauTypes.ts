@@ -122,6 +122,9 @@ const PARAMETERS: ReadonlyMap<string, string> = new Map([
 /** Optional methods that Baton's own values always have. As `any`, a game can both call and omit them. */
 const OPTIONAL_METHODS = new Set(["SignalConnection.Destroy"]);
 
+/** The static methods that also accept a call with a dot. */
+const DOT_OR_COLON: ReadonlySet<string> = new Set(["Recovery.valid"]);
+
 const KEYWORDS = new Map<ts.SyntaxKind, string>([
 	[ts.SyntaxKind.StringKeyword, "string"],
 	[ts.SyntaxKind.NumberKeyword, "number"],
@@ -285,7 +288,12 @@ export class LuauTypeWriter {
 		const made = declaration.members.find(ts.isConstructorDeclaration);
 		const parameters = made !== undefined ? this.parameters(made.parameters, file) : "";
 		// roblox-ts compiles a static method with a `self`, so Luau calls it with a colon.
-		const fields = statics.map((member) => this.member(member, "any", file));
+		const fields = statics.map((member) => {
+			const field = member.name?.getText();
+			if (!ts.isMethodDeclaration(member) || !DOT_OR_COLON.has(`${name}.${field}`))
+				return this.member(member, "any", file);
+			return `${docOf(member)}${field}: (${this.signature(member, file)}) & (${this.signature(member, file, "any")}),`;
+		});
 		return `{\n${indent([`new: ${genericsOf(declaration)}(${parameters}) -> ${self},`, ...fields].join("\n"))}\n}`;
 	}
 

@@ -24,8 +24,10 @@ test("a literal number is a number in Luau, also a negative one; other literals 
 	for (const type of ['"-1"', "true"]) assert.equal(luauOf(type), type);
 });
 
-test("a static method takes a self, because it throws when it is called with a dot", () => {
+test("a static method takes a self, and Recovery.valid also accepts a dot", () => {
 	const written = JSON.stringify(new LuauTypeWriter().write(fromRoot("src", "index.ts")));
-	assert.ok(written.includes("valid: (self: any, value: any, token: string)"));
+	assert.ok(
+		written.includes("valid: ((value: any, token: string) -> boolean) & ((self: any, value: any, token: string)"),
+	);
 	assert.ok(written.includes("shared: (self: any, platform: Platform, jobId: string)"));
 });

@@ -56,7 +56,6 @@ export = () => {
 					[Baton.ok(1), "unwrap"],
 					[driver.load(""), "unwrap"],
 					[Baton.Handoff, "shared"],
-					[Baton.Recovery, "valid"],
 					[new Baton.MemoryDriver(platform, "Map"), "get set update remove"],
 					[new Baton.MessageDriver(platform), "publish subscribe disconnect"],
 					[new Baton.Scheduler(platform), "schedule stop"],

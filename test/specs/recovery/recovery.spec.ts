@@ -136,6 +136,17 @@ export = () => {
 			});
 		});
 
+		it("valid also works with a dot, with or without a placeholder for self", () => {
+			play((_, world) => {
+				plantJournal(world);
+				const { valid } = Recovery as unknown as { valid: (...args: Array<unknown>) => boolean };
+				expect(valid(journalOf(world), POINTER.Token)).to.equal(true);
+				expect(valid(journalOf(world), "other")).to.equal(false);
+				expect(valid(undefined, POINTER.Token)).to.equal(false);
+				expect(valid(undefined, journalOf(world), POINTER.Token)).to.equal(true);
+			});
+		});
+
 		it("valid checks the token, cleanup deletes the journal, and acknowledge ignores a missing one", () => {
 			play((lobby, world) => {
 				plantJournal(world);
