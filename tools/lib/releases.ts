@@ -9,7 +9,16 @@ import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
 /** The commits of the earlier releases, oldest first. */
-export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52", "7bb660d2", "5aea8c09", "eb18529c"] as const;
+export const RELEASES = [
+	"0c1bb75",
+	"70559e7",
+	"47c3ce2",
+	"2e3cb52",
+	"7bb660d2",
+	"5aea8c09",
+	"eb18529c",
+	"8bfe55f8",
+] as const;
 export type Release = (typeof RELEASES)[number];
 
 /** Whether the git history has a release: a shallow clone may not, and a ZIP download has no history. */

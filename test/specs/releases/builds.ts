@@ -3,7 +3,16 @@ import { ReplicatedStorage } from "@rbxts/services";
 import type * as Baton from "../../../src";
 
 /** The commits of the earlier releases, oldest first. `tools/lib/releases.ts` compiles them into the test place. */
-export const RELEASES = ["0c1bb75", "70559e7", "47c3ce2", "2e3cb52", "7bb660d2", "5aea8c09", "eb18529c"] as const;
+export const RELEASES = [
+	"0c1bb75",
+	"70559e7",
+	"47c3ce2",
+	"2e3cb52",
+	"7bb660d2",
+	"5aea8c09",
+	"eb18529c",
+	"8bfe55f8",
+] as const;
 export type Release = (typeof RELEASES)[number];
 
 /** Those that have tails, messages and leaderboards. */
