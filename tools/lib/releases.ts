@@ -21,6 +21,8 @@ export const RELEASES = [
 ] as const;
 export type Release = (typeof RELEASES)[number];
 
+export const LAST_RELEASE: Release = RELEASES.at(-1)!;
+
 /** Whether the git history has a release: a shallow clone may not, and a ZIP download has no history. */
 export async function isInHistory(release: Release): Promise<boolean> {
 	const found = await runProgram("git", ["cat-file", "-e", `${release}^{commit}`]).catch(() => undefined);
@@ -49,6 +51,15 @@ export async function checkOut(commit: string, paths: ReadonlyArray<string>, fol
 	);
 	rmSync(index, { force: true });
 	if (code !== 0) throw new StepFailure(`git cannot check out ${commit}`, output);
+}
+
+/** Checks out a commit into `folder`, and compiles its test place there. `include` replaces its list of sources. */
+export async function compileTestsOf(commit: string, folder: string, include?: ReadonlyArray<string>): Promise<void> {
+	await checkOut(commit, ["."], folder);
+	copyFolder(fromRoot("node_modules", "@rbxts"), join(folder, "node_modules", "@rbxts"));
+	const [settings, project] = [join(folder, "tsconfig.commit.json"), join(folder, "test.project.json")];
+	writeFileSync(settings, JSON.stringify({ extends: "./tsconfig.test.json", include }));
+	await compile(commit, ["-p", settings, "--type", "game", "--rojo", project, "-i", join(folder, "include")]);
 }
 
 /** The compiled package of a release. The test place includes it if it is there. */

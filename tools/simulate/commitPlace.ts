@@ -1,33 +1,24 @@
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { copyFolder } from "../../kit/host/copyFolder.js";
 import { buildPlace } from "../../kit/host/rojo.js";
-import { compile } from "../lib/compile.ts";
 import { StepFailure } from "../lib/failure.ts";
 import { runProgram } from "../lib/process.ts";
-import { checkOut } from "../lib/releases.ts";
+import { compileTestsOf } from "../lib/releases.ts";
 import { step } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
 
 /** The specs are half of the test place, and the search does not need them. */
-const WITHOUT_SPECS = {
-	extends: "./tsconfig.test.json",
-	include: ["src", "test/simulation", "test/specs/*.d.ts", "kit/chaos"],
-};
+const WITHOUT_SPECS = ["src", "test/simulation", "test/specs/*.d.ts", "kit/chaos"];
 
 async function build(commit: string, place: string): Promise<void> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-compare-"));
 	try {
-		await checkOut(commit, ["."], folder);
-		copyFolder(fromRoot("node_modules", "@rbxts"), join(folder, "node_modules", "@rbxts"));
-		const [settings, project] = [join(folder, "tsconfig.search.json"), join(folder, "test.project.json")];
-		writeFileSync(settings, JSON.stringify(WITHOUT_SPECS));
-		await compile(commit, ["-p", settings, "--type", "game", "--rojo", project, "-i", join(folder, "include")]);
+		await compileTestsOf(commit, folder, WITHOUT_SPECS);
 		// Renamed last, so that an interrupted build is not reused.
 		const partial = join(dirname(place), "partial.rbxlx");
 		mkdirSync(dirname(place), { recursive: true });
-		await buildPlace(project, partial);
+		await buildPlace(join(folder, "test.project.json"), partial);
 		renameSync(partial, place);
 	} finally {
 		rmSync(folder, { recursive: true, force: true });

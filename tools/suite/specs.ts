@@ -28,6 +28,14 @@ const SLOW_SECONDS = 5;
 /** Each may take a gigabyte. */
 const MOST_WORKERS = 6;
 
+/** Returns how many spec files run at once, and the CPU seconds after which a spec fails. */
+export function specLimits(): { workers: number; limitSeconds: number } {
+	return {
+		workers: Math.min(MOST_WORKERS, availableParallelism()),
+		limitSeconds: Number(process.env.BATON_SPEC_SECONDS ?? 120),
+	};
+}
+
 /** Reads the arguments of a test command. */
 export function selectionOf(args: ReadonlyArray<string>): Selection {
 	const words = args.filter((word) => word !== TIMES);
@@ -61,8 +69,7 @@ export async function checkSpecs(
 				leavesOut,
 				deferred,
 				onFailure,
-				workers: Math.min(MOST_WORKERS, availableParallelism()),
-				limitSeconds: Number(process.env.BATON_SPEC_SECONDS ?? 120),
+				...specLimits(),
 				onLog: (text, isWarning) => {
 					note(isWarning ? `warning: ${text}` : text);
 				},
