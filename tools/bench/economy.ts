@@ -1,7 +1,7 @@
 import pLimit from "p-limit";
 import type { EconomyFigures, EconomyPlan } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
-import { writeTableTo } from "./document.ts";
+import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";
 import type { TradesOptions } from "./trades.ts";
 import { type Judged, playJobs } from "./workloads.ts";
@@ -53,7 +53,7 @@ function goalOf({ goal: { p95Seconds, perSecond } }: Row): string {
 }
 
 /** Plays guild banks and limited drops, and prints their table. Returns whether every goal was met. */
-export async function benchEconomy(place: string, { seed, workers, write, json }: TradesOptions): Promise<boolean> {
+export async function benchEconomy(place: string, { seed, workers, json, ...tables }: TradesOptions): Promise<boolean> {
 	const jobs = [...ROWS].reverse().flatMap((row) =>
 		// Stand-ins have no records that a transaction could prepare.
 		WAYS.filter((by) => by === "escrow" || row.profiles !== "standIns").map((by) => ({ ...row, by, seed })),
@@ -74,7 +74,7 @@ export async function benchEconomy(place: string, { seed, workers, write, json }
 		["Servers × players: p95 of the wait, payments", "Transaction", "Escrow", "Goal"],
 		...ROWS.map((row) => [row.title, cell(row, "transaction"), cell(row, "escrow"), goalOf(row)]),
 	]);
-	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the economy of --economy", table);
+	writeOrCompare(RESULTS_PAGE, "the economy of --economy", table, tables);
 	print(json === true ? JSON.stringify(results) : `${table}\n`);
 	return results.every(({ misses }) => misses.length === 0);
 }

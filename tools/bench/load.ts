@@ -1,6 +1,6 @@
 import type { LoadJob } from "../../bench/load/plan.js";
 import { note, print, step } from "../lib/report.ts";
-import { writeTableTo } from "./document.ts";
+import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { BROWNOUTS, type Column, CROWDS, type LoadTable, QUOTAS, WAITS } from "./loadTables.ts";
 import { markdownTable } from "./show.ts";
 import type { TradesOptions } from "./trades.ts";
@@ -19,7 +19,7 @@ export function missesOf({ title, atMost = {}, atLeast = {} }: Column, figures: 
 export async function playTable<R>(
 	place: string,
 	{ name, figures, columns }: LoadTable<R>,
-	{ seed, workers, write }: TradesOptions,
+	{ seed, workers, ...tables }: TradesOptions,
 ): Promise<{ runs: Array<object>; isMet: boolean }> {
 	// Columns can share runs.
 	const jobs = [...new Set(columns.flatMap((column) => column.jobs))];
@@ -41,7 +41,7 @@ export async function playTable<R>(
 		...rows.map(([row, [title]]) => [title, ...measured.map((each) => String(Number(each[row]!.toFixed(1))))]),
 	]);
 	print(`${table}\n`);
-	if (write === true) writeTableTo("docs/internals/benchmarks.md", `the ${name} of --load`, table);
+	writeOrCompare(RESULTS_PAGE, `the ${name} of --load`, table, tables);
 	const misses = columns.flatMap((column, index) => missesOf(column, measured[index]!));
 	for (const miss of misses) note(miss);
 	return { runs, isMet: misses.length === 0 };

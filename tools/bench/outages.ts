@@ -7,7 +7,7 @@ import type {
 	Trouble,
 } from "../../bench/outages/plan.js";
 import { note, print, step } from "../lib/report.ts";
-import { writeTableTo } from "./document.ts";
+import { writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";
 import type { TradesOptions } from "./trades.ts";
 import { type Judged, playJobs } from "./workloads.ts";
@@ -93,7 +93,7 @@ function tableOf(runs: ReadonlyArray<OutageRun>, by: "title" | "summary"): strin
 /** Plays each row `count` times for each library and pace, and prints the matrix. Returns whether Baton met every target. */
 export async function benchOutages(
 	place: string,
-	{ seed, workers, write, json }: TradesOptions,
+	{ seed, workers, json, ...tables }: TradesOptions,
 	count: number,
 ): Promise<boolean> {
 	const jobs = ROWS.flatMap((row, index) =>
@@ -123,7 +123,7 @@ export async function benchOutages(
 	print(
 		`${tableOf(runs, "title")}\n\nWhile MemoryStore is down, Baton makes up to ${writes} DataStore writes per player and minute.`,
 	);
-	if (write === true) writeTableTo("docs/outages.md", "the table of --outages", tableOf(runs, "summary"));
+	writeOrCompare("docs/outages.md", "the table of --outages", tableOf(runs, "summary"), tables);
 	if (json === true) print(JSON.stringify(runs));
 	return runs.every(({ misses }) => misses.length === 0);
 }

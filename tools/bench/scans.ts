@@ -1,6 +1,6 @@
 import type { CommitCostFigures, ScanFigures } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
-import { writeTableTo } from "./document.ts";
+import { RESULTS_PAGE, writeOrCompare, writeTableTo } from "./document.ts";
 import { markdownTable } from "./show.ts";
 import type { TradesOptions } from "./trades.ts";
 import { type Judged, playJobs } from "./workloads.ts";
@@ -78,9 +78,9 @@ export async function benchScans(place: string, options: TradesOptions, crashes:
 			...(["currency", "item", "stack", "field"] as const).map((kind) => `${tornCrashes[kind]} of ${crashes}`),
 		]),
 	]);
-	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the servers of --scans", table);
+	writeOrCompare(RESULTS_PAGE, "the servers of --scans", table, options);
 	const { costs, costTable } = await timeCommits(place, seed);
-	if (write === true) writeTableTo("docs/internals/benchmarks.md", "the trades of --scans", costTable);
+	if (write === true) writeTableTo(RESULTS_PAGE, "the trades of --scans", costTable);
 	const all = [...results, ...costs];
 	print(json === true ? JSON.stringify(all) : `${table}\n\n${costTable}\n`);
 	return all.every(({ misses }) => misses.length === 0);

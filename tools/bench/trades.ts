@@ -1,6 +1,6 @@
 import type { EndFigures, OutageFigures, TradeFigures } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
-import { writeTableTo } from "./document.ts";
+import { RESULTS_PAGE, type TableOptions, writeOrCompare, writeTableTo } from "./document.ts";
 import { markdownTable } from "./show.ts";
 import { type Judged, playJobs } from "./workloads.ts";
 
@@ -21,10 +21,9 @@ type OutageResult = Job & { readonly minutes: ReadonlyArray<number> } & OutageFi
 type EndResult = Job & { readonly tradesPerMinute: number; readonly ends: number } & EndFigures & Judged;
 type Result = TradeResult | EndResult | OutageResult;
 
-export interface TradesOptions {
+export interface TradesOptions extends TableOptions {
 	readonly seed: number;
 	readonly workers: number;
-	readonly write?: boolean;
 	readonly json?: boolean;
 }
 
@@ -69,7 +68,7 @@ function outageTable(results: ReadonlyArray<OutageResult>): string {
 }
 
 /** Plays busy servers with trades, and prints the tables. Returns whether every goal was met. */
-export async function benchTrades(place: string, { seed, workers, write, json }: TradesOptions): Promise<boolean> {
+export async function benchTrades(place: string, { seed, workers, json, ...tables }: TradesOptions): Promise<boolean> {
 	const results: Array<Result> = [];
 	await step("play servers with trades", async (progress) => {
 		const onResult = (result: Result): void => {
@@ -86,27 +85,13 @@ export async function benchTrades(place: string, { seed, workers, write, json }:
 		for (const game of GAMES) await playJobs(place, [{ game, seed, minutes: OUTAGE_MINUTES }], 1, onResult);
 	});
 	results.sort((a, b) => titleOf(a).localeCompare(titleOf(b), "en", { numeric: true }));
-	const tables = [
-		[
-			"docs/internals/benchmarks.md",
-			"the servers of --trades",
-			tradesTable(results.filter((result) => "saveP95Seconds" in result)),
-		],
-		[
-			"docs/internals/benchmarks.md",
-			"the ends of --trades",
-			endsTable(results.filter((result) => "ends" in result)),
-		],
-		[
-			"docs/internals/benchmarks.md",
-			"the outage of --trades",
-			outageTable(results.filter((result) => "grownKb" in result)),
-		],
-	] as const;
-	for (const [page, what, table] of tables) {
-		if (write === true) writeTableTo(page, what, table);
-		if (json !== true) print(`${table}\n`);
-	}
-	if (json === true) print(JSON.stringify(results));
+	const servers = tradesTable(results.filter((result) => "saveP95Seconds" in result));
+	const ends = endsTable(results.filter((result) => "ends" in result));
+	const outage = outageTable(results.filter((result) => "grownKb" in result));
+	writeOrCompare(RESULTS_PAGE, "the servers of --trades", servers, tables);
+	writeOrCompare(RESULTS_PAGE, "the ends of --trades", ends, tables);
+	// The size of the heap varies between runs.
+	if (tables.write === true) writeTableTo(RESULTS_PAGE, "the outage of --trades", outage);
+	print(json === true ? JSON.stringify(results) : `${servers}\n\n${ends}\n\n${outage}\n`);
 	return results.every(({ misses }) => misses.length === 0);
 }

@@ -50,9 +50,12 @@ export interface Filter {
 	readonly seed: number;
 }
 
+/** The default number of crashes in each job. */
+export const CRASHES = 20;
+
 /** A job for each workload, server size and library. */
 export function crashJobs(filter: Filter): Array<CrashJob> {
-	const { workloads = WORKLOADS, sizes = [1, 12, 50], libraries, crashes = 20, seed } = filter;
+	const { workloads = WORKLOADS, sizes = [1, 12, 50], libraries, crashes = CRASHES, seed } = filter;
 	return workloads.flatMap((workload) =>
 		sizes.flatMap((players) => {
 			const usual = workload === HEADLINE.workload && players === HEADLINE.players ? LIBRARIES : ["Baton"];

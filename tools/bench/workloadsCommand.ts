@@ -1,14 +1,14 @@
 import { availableParallelism } from "node:os";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
-import { writeTableTo } from "./document.ts";
+import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { benchEconomy } from "./economy.ts";
 import { benchLoad } from "./load.ts";
 import { benchOutages } from "./outages.ts";
 import { benchScans } from "./scans.ts";
 import { churnTable, headlineTable, matrixTable, titleOf } from "./showWorkloads.ts";
 import { benchTrades } from "./trades.ts";
-import { crashJobs, LIBRARIES, playJobs, type Result, WORKLOADS } from "./workloads.ts";
+import { CRASHES, crashJobs, LIBRARIES, playJobs, type Result, WORKLOADS } from "./workloads.ts";
 
 export const WORKLOADS_USAGE = `npm run bench -- --workloads   crashes servers of real games, and fails if Baton misses a goal; takes --json and --write
     --workload pets,rpg   --players 1,12,50   --library Baton,Baton.ProfileService,ProfileStore   --crashes 20   --seed 1   --workers 2
@@ -41,6 +41,9 @@ type Arguments = Partial<
 	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, Part> | "crashes", string> & Record<Part | "json" | "write", boolean>
 >;
 
+/** The arguments of the published runs. All but `churn` are the defaults. */
+const PUBLISHED = { seed: 1, churn: 2000, crashes: { outages: 2, scans: 10, workloads: CRASHES } };
+
 /** A mistake on the command line. */
 export class UsageError extends Error {}
 
@@ -57,7 +60,7 @@ function names(flag: string, text: string | undefined, known: ReadonlyArray<stri
 
 /** Runs the benchmarks of {@link WORKLOADS_USAGE}. Returns whether every goal was met. */
 export async function benchWorkloads(given: Arguments): Promise<boolean> {
-	const seed = whole("seed", given.seed ?? "1");
+	const seed = whole("seed", given.seed ?? String(PUBLISHED.seed));
 	const workers = whole("workers", given.workers ?? String(Math.min(2, availableParallelism())));
 	const filter = {
 		workloads: names("workload", given.workload, WORKLOADS),
@@ -66,32 +69,35 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 		crashes: given.crashes === undefined ? undefined : whole("crashes", given.crashes),
 	};
 	const isWhole = Object.values(filter).every((value) => value === undefined);
+	const usualCrashes = PUBLISHED.crashes[given.outages ? "outages" : given.scans ? "scans" : "workloads"];
+	const crashes = filter.crashes ?? usualCrashes;
+	const options = { ...given, seed, workers, compares: seed === PUBLISHED.seed && crashes === usualCrashes };
 	if (given.load === true) {
 		if (!Object.keys(given).every((flag) => ["load", "json", "write", "seed", "workers"].includes(flag)))
 			throw new UsageError("--load takes only --json, --write, --seed and --workers");
-		return benchLoad(await makeTestPlace(), { ...given, seed, workers });
+		return benchLoad(await makeTestPlace(), options);
 	}
 	if (given.outages === true) {
 		const { workload, library, players, workloads, trades, churn, economy, scans } = given;
 		if ((workload ?? library ?? players ?? workloads ?? trades ?? churn ?? economy ?? scans) !== undefined)
 			throw new UsageError("--outages takes only --crashes, --json, --write, --seed and --workers");
-		return benchOutages(await makeTestPlace(), { ...given, seed, workers }, filter.crashes ?? 2);
+		return benchOutages(await makeTestPlace(), options, crashes);
 	}
 	if (given.economy === true) {
 		if (!isWhole || (given.workloads ?? given.trades ?? given.scans ?? given.churn) !== undefined)
 			throw new UsageError("--economy takes only --json, --write, --seed and --workers");
-		return benchEconomy(await makeTestPlace(), { ...given, seed, workers });
+		return benchEconomy(await makeTestPlace(), options);
 	}
 	if (given.scans === true) {
 		const { workload, library, players, workloads, trades, churn } = given;
 		if ((workload ?? library ?? players ?? workloads ?? trades ?? churn) !== undefined)
 			throw new UsageError("--scans takes only --crashes, --json, --write, --seed and --workers");
-		return benchScans(await makeTestPlace(), { ...given, seed, workers }, filter.crashes ?? 10);
+		return benchScans(await makeTestPlace(), options, crashes);
 	}
 	if (given.trades === true) {
 		if (!isWhole || given.workloads === true || given.churn !== undefined)
 			throw new UsageError("--trades takes only --json, --write, --seed and --workers");
-		return benchTrades(await makeTestPlace(), { ...given, seed, workers });
+		return benchTrades(await makeTestPlace(), options);
 	}
 	const jobs = [
 		...(given.churn === undefined ? [] : [{ servers: whole("churn", given.churn), seed }]),
@@ -107,21 +113,28 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 		}),
 	);
 
-	const show = (table: string, what: string, page?: string): void => {
+	const show = (table: string, what: string, page?: string, isUsualSize = true): void => {
 		print(`${table}\n`);
-		if (given.write === true && page !== undefined) writeTableTo(page, what, table);
+		if (page !== undefined)
+			writeOrCompare(page, what, table, { ...options, compares: options.compares && isUsualSize });
 	};
-	const crashes = results.filter((result) => "library" in result);
+	const games = results.filter((result) => "library" in result);
 	for (const name of LIBRARIES) {
-		const own = crashes.filter(({ library }) => library === name);
+		const own = games.filter(({ library }) => library === name);
 		// A part of the matrix must not replace the whole.
-		const page = isWhole && name === "Baton" ? "docs/internals/benchmarks.md" : undefined;
+		const page = isWhole && name === "Baton" ? RESULTS_PAGE : undefined;
 		if (own.length > 0) show(matrixTable(own), "the games of --workloads", page);
 	}
-	const headline = headlineTable(crashes);
+	const headline = headlineTable(games);
 	if (headline !== undefined) show(headline, "the pet game of --workloads", "README.md");
 	const churn = results.find((result) => "servers" in result);
-	if (churn !== undefined) show(churnTable(churn), "the leftovers of --churn", "docs/internals/crashes.md");
+	if (churn !== undefined)
+		show(
+			churnTable(churn),
+			"the leftovers of --churn",
+			"docs/internals/crashes.md",
+			churn.servers === PUBLISHED.churn,
+		);
 	if (given.json === true) print(JSON.stringify(results));
 	return results.every(({ misses }) => misses.length === 0);
 }

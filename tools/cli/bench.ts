@@ -5,7 +5,7 @@ import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/
 import type { Bench } from "../bench/cell.ts";
 import { cpuFigures, cpuLimitsTable } from "../bench/cpuLimits.ts";
 import { benchDesk } from "../bench/desk.ts";
-import { writeTableTo } from "../bench/document.ts";
+import { RESULTS_PAGE, writeOrCompare, writeTableTo } from "../bench/document.ts";
 import { benchEconomy } from "../bench/economy.ts";
 import { type Limited, type Measured, missesOf } from "../bench/limits.ts";
 import { benchRecordServer } from "../bench/recordServer.ts";
@@ -19,7 +19,7 @@ import { makeTestPlace } from "../lib/testPlace.ts";
 
 const USAGE = `npm run bench              counts requests and waits on the emulated cloud, plays trades and escrows, then measures CPU
 npm run bench -- --json    prints the figures as JSON, on the last line
-npm run bench -- --write   writes the tables into the docs
+npm run bench -- --write   writes the tables into the docs; without it, a stale table that is the same on every computer fails
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; fails beyond its limits; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
@@ -51,8 +51,8 @@ function readArguments() {
 	}
 }
 
-function writeTable(what: string, table: string, page = "internals/benchmarks.md"): void {
-	writeTableTo(`docs/${page}`, what, table);
+function writeTable(what: string, table: string): void {
+	writeTableTo(RESULTS_PAGE, what, table);
 }
 
 /** What CPU figures are of. */
@@ -132,7 +132,8 @@ async function main(): Promise<void> {
 	const replay = await step("replay the steps that were timed on Roblox", (onProgress) =>
 		playReplay(place, { seed: 1, onProgress, onLog: note }),
 	);
-	if (write === true) writeTable("the replay", benchMarkdown(replay), "cost.md");
+	const tables = { write, compares: true };
+	writeOrCompare("docs/cost.md", "the replay", benchMarkdown(replay), tables);
 	if (json !== true) print(benchTable(replay, process.stdout.columns));
 	if (given.replay === true) {
 		if (json === true) print(benchJson(replay));
@@ -142,9 +143,9 @@ async function main(): Promise<void> {
 		playBench(place, { seed: 1, onProgress, onLog: note }),
 	);
 	for (const benchGoals of [benchTrades, benchEconomy])
-		if (!(await benchGoals(place, { seed: 1, workers: 2, write, json }))) process.exitCode = 1;
+		if (!(await benchGoals(place, { seed: 1, workers: 2, json, ...tables }))) process.exitCode = 1;
 	const cpu = await measureCpu(place, write);
-	if (write === true) writeTable("the requests and waits", benchMarkdown(bench));
+	writeOrCompare(RESULTS_PAGE, "the requests and waits", benchMarkdown(bench), tables);
 	const all = { ...bench, cells: [...bench.cells, ...cpu.cells] };
 	const cells = [...all.cells, ...replay.cells];
 	print(json === true ? benchJson({ ...all, cells }) : benchTable(all, process.stdout.columns));

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Bench } from "../../../tools/bench/cell.ts";
 import { cpuFigures, cpuLimitsTable } from "../../../tools/bench/cpuLimits.ts";
-import { withTable } from "../../../tools/bench/document.ts";
+import { RESULTS_PAGE, withTable, writeOrCompare } from "../../../tools/bench/document.ts";
 import { missesOf } from "../../../tools/bench/limits.ts";
 import { benchJson, benchMarkdown, crashesText, requestsText } from "../../../tools/bench/show.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
@@ -75,6 +75,21 @@ test("the table goes between the markers, again and again; without them it goes 
 	);
 	assert.equal(withTable(once, "counts", "table"), once);
 	assert.throws(() => withTable("# A\n", "counts", "table"), /no place for the table/);
+});
+
+test("a stale table fails the command and prints both tables, unless the run has other arguments", (t) => {
+	const printed = t.mock.method(process.stderr, "write", () => true);
+	const exitCodeAfter = (table: string, compares: boolean): unknown => {
+		writeOrCompare(RESULTS_PAGE, "the limits of --cpu", table, { compares });
+		const { exitCode } = process;
+		process.exitCode = undefined;
+		return exitCode;
+	};
+	assert.equal(exitCodeAfter(cpuLimitsTable(), true), undefined);
+	assert.equal(exitCodeAfter("| other |", false), undefined);
+	assert.equal(exitCodeAfter("| other |", true), 1);
+	const text = printed.mock.calls.map((call) => call.arguments[0]).join("");
+	for (const part of [RESULTS_PAGE, cpuLimitsTable(), "| other |", "--write"]) assert.ok(text.includes(part), part);
 });
 
 test("--cpu reports a figure above its limit, time that grows with the data, and a row that is missing", () => {

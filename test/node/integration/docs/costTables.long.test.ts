@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { withTable } from "../../../../tools/bench/document.ts";
+import { staleTableIn } from "../../../../tools/bench/document.ts";
 import { playBench, playReplay } from "../../../../tools/bench/play.ts";
 import { benchMarkdown } from "../../../../tools/bench/show.ts";
 import { type CrashResult, HEADLINE, playJobs } from "../../../../tools/bench/workloads.ts";
@@ -41,12 +41,8 @@ test("the cost tables in the docs match the benchmark", async () => {
 		["docs/cost.md", "the replay", playReplay],
 		["docs/internals/benchmarks.md", "the requests and waits", playBench],
 	] as const) {
-		const text = readFileSync(fromRoot(page), "utf8").replaceAll("\r\n", "\n");
 		const tables = benchMarkdown(await play(place, { seed: 1, onProgress: () => {}, onLog: () => {} }));
-		if (withTable(text, what, tables) === text) continue;
-		throw new Error(
-			`The tables in ${page} differ from what the emulator counts now. Find out why, then run ` +
-				`npm run bench -- --write. They would be:\n${tables}`,
-		);
+		const problem = staleTableIn(page, what, tables);
+		if (problem !== undefined) throw new Error(problem);
 	}
 });
