@@ -111,6 +111,7 @@ export class HandoffLink<T extends object> {
 				"uses the default Handoff with that jobId. Give all drivers the same one";
 			logWarning(platform, "handoff_ignored", text, { store: context.store.name });
 		}
+		internalsOf(used).presence.standInFor(internalsOf(wanted).presence);
 		context.observer = used;
 		this.registerForRecovery();
 		const { tails, sweep, requests } = internalsOf(used);

@@ -1,15 +1,17 @@
 import { isMemoryFull } from "../backend/robloxErrors";
 import { reasonOf } from "../util/causes";
-import { errorText } from "../util/errorText";
 import { logWarning } from "../util/warnings";
-import { MemoryDriver, MemorySet } from "./memoryDriver";
-import { BatonError, signed } from "../errors";
+import { MemorySet } from "./memoryDriver";
+import { PresenceMaps, PresenceStore } from "./presenceMaps";
+import { signed } from "../errors";
 import { Platform } from "../platform/platform";
-import { err, Result } from "../result";
+import { Result } from "../result";
 import { invariant } from "../util/invariant";
 import { Pace } from "../util/pace";
 import { HEARTBEAT, PROOF } from "../util/timing";
 import { Waiter } from "../util/waiter";
+
+export type { PresenceStore };
 
 /** The name of the MemoryStore map that holds every server's heartbeat. */
 export const PRESENCE_MAP = "CKPresence";
@@ -19,15 +21,6 @@ export const PRESENCE_MAP = "CKPresence";
  * Releases up to 0.2.0 count from 1.
  */
 const FIRST_NUMBER = 100_000_000;
-
-/** The MemoryStore map for heartbeats. A `MemoryDriver` implements it. */
-export type PresenceStore = Pick<MemoryDriver<number>, "get" | "set" | "remove"> & {
-	update?(
-		key: string,
-		transform: (value: number | undefined) => number | undefined,
-		ttlSeconds?: number,
-	): Result<number | undefined>;
-};
 
 /**
  * @deprecated The result of `Handoff.read`. `untrusted` means that no heartbeat was found, but the read may be
@@ -80,6 +73,7 @@ export class Presence {
 	private answeredNumber = math.huge;
 	private lastAnswer?: MemorySet;
 	private watchdog?: thread;
+	private readonly maps: PresenceMaps;
 
 	/**
 	 * @param onSilent Called when heartbeats have failed for so long that locks must drop `Presence`.
@@ -88,13 +82,25 @@ export class Presence {
 	public constructor(
 		private readonly platform: Platform,
 		private readonly jobId: string,
-		private readonly store: PresenceStore,
+		store: PresenceStore,
 		private readonly onSilent: () => void,
 		private readonly onBack: () => void,
 		/** Tracks MemoryStore's latency for this server. */
 		public readonly pace: Pace = new Pace(),
 	) {
 		this.badAt = platform.clock();
+		this.maps = new PresenceMaps(platform, jobId, store);
+	}
+
+	/** Also writes and reads the map of `other`, because a driver uses this instance instead of it. Does not yield. */
+	public standInFor(other: Presence): void {
+		if (!this.maps.add(other.maps.own) || this.sentNumber === FIRST_NUMBER) return;
+		// New locks lack the `Presence` flag until that map has a heartbeat, so send one now, and then tell the drivers.
+		if (this.claim === "told") this.claim = "untold";
+		this.platform.task.spawn(() => {
+			this.settle();
+			this.beat();
+		});
 	}
 
 	/**
@@ -112,13 +118,12 @@ export class Presence {
 		const sent = this.platform.clock();
 		this.sentNumber += 1;
 		const number = this.sentNumber;
-		const [isOk, answer] = pcall(() => this.store.set(this.jobId, number, HEARTBEAT.lifetime));
+		const answer = this.maps.write(number);
 		this.beating = undefined;
-		const isAnswered = isOk && answer.success;
-		if (isAnswered) this.answeredNumber = number;
-		if (this.isStopped()) this.isFailing = !isAnswered;
-		else this.answered(sent, isOk ? answer : err(new BatonError("roblox", errorText(answer))));
-		const told = isOk && answer.success ? answer.value : undefined;
+		if (answer.success) this.answeredNumber = number;
+		if (this.isStopped()) this.isFailing = !answer.success;
+		else this.answered(sent, answer);
+		const told = answer.success ? answer.value : undefined;
 		this.lastAnswer = told;
 		if (told !== undefined && this.pace.lag() > 0) this.followUp(sent, number);
 		beating.resolve(true);
@@ -196,7 +201,7 @@ export class Presence {
 	 * crash. Does not yield.
 	 */
 	public flag(): boolean {
-		if (this.isStopped() || !this.isBeating()) return false;
+		if (this.isStopped() || !this.isBeating() || this.maps.hasUnwritten()) return false;
 		if (this.claim === "withdrawn" && this.platform.clock() - this.badAt >= HEARTBEAT.trust) this.claim = "untold";
 		return this.claim !== "withdrawn";
 	}
@@ -211,9 +216,7 @@ export class Presence {
 
 	/** Returns the number of a server's last heartbeat, or `none` if it has expired. Yields. */
 	public numberOf(jobId: string): number | "none" | "failed" {
-		const found = this.store.get(jobId);
-		if (found.status === "found") return found.value;
-		return found.status === "empty" ? "none" : "failed";
+		return this.maps.read(jobId);
 	}
 
 	/**
@@ -250,7 +253,10 @@ export class Presence {
 	 * rejects only writes that add data, so that error confirms the absence too. Yields.
 	 */
 	public probe(jobId: string): boolean {
-		const { store } = this;
+		return this.maps.all.every((map) => this.probeIn(map, jobId));
+	}
+
+	private probeIn(store: PresenceStore, jobId: string): boolean {
 		if (store.update === undefined) return false;
 		const runs = { empty: 0, found: 0 };
 		const create = (beat: number | undefined): number | undefined => {
@@ -298,7 +304,7 @@ export class Presence {
 
 	/** Removes this server's heartbeat from MemoryStore. Yields. */
 	public remove(): void {
-		this.store.remove(this.jobId);
+		for (const map of this.maps.all) map.remove(this.jobId);
 	}
 
 	private isStopped(): boolean {

@@ -10,7 +10,7 @@ const MAP = "CKPresence";
 const watches = (load: Load) => classOf<LifeWatch>(load, "src/handoff/lifeWatch", "LifeWatch");
 const presences = (load: Load) => classOf<Presence>(load, "src/handoff/presence", "Presence");
 
-/** Rules 3.1 to 3.4: presence and takeover. */
+/** Rules 3.1 to 3.6: presence and takeover. */
 export const presence: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a lock says that its server beats although it does not",
@@ -68,6 +68,12 @@ export const presence: ReadonlyArray<RuleMutant> = [
 		scriptedOnly: "no game loses a heartbeat in a full MemoryStore",
 		breaks: (load) =>
 			replace(presences(load), "silenceSeconds", (seconds) => (own) => (own.isShutOut() ? 0 : seconds(own))),
+	},
+	{
+		name: "a Handoff ignores the presence map of the one that it replaces",
+		rules: ["3.6"],
+		scriptedOnly: "no game has its own presence map",
+		breaks: (load) => replace(presences(load), "standInFor", () => () => {}),
 	},
 	{
 		name: "the presence key goes before the locks are given back",
