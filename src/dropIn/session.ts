@@ -127,6 +127,8 @@ export class Session implements Scanned {
 	private savePass = 0;
 	/** The number of the last scan that has read this session after its end. */
 	private endedPass = 0;
+	/** The number of the first scan that begins after the game's latest `Save`. */
+	private askedPass = 0;
 	private timer?: thread;
 
 	public constructor(private readonly context: SessionContext) {
@@ -195,6 +197,7 @@ export class Session implements Scanned {
 	/** Starts a save, which also fetches new messages. Set `isAsked` if the game requested it. Does not yield. */
 	public save(isAsked = false): void {
 		if (this.phase !== "active" && this.phase !== "dismissed") return;
+		if (isAsked) this.askedPass = this.scanner.nextPass();
 		this.planSave(1);
 		this.fill();
 		// ProfileStore makes a new try for each save, even after failures, so cut any retry pause short.
@@ -310,7 +313,7 @@ export class Session implements Scanned {
 			if (host.isFilling()) return;
 		}
 		// The game may clear an ended session's tables between a scan's first read and its last look.
-		snapshots.take(host, look, this.endedPass === pass);
+		snapshots.take(host, look, this.endedPass === pass, pass < this.askedPass);
 		if (!this.isActive()) this.endedPass = pass;
 		this.checkOverwrites(snapshots.data);
 		if (this.isScannedAtSaves()) return;

@@ -128,6 +128,34 @@ export = () => {
 				expectText(warnings.join(), "slow_scan", "a field inside an item");
 			}));
 
+		it("has a purchase's goods inside an item, if it has the id and the game calls Save", () =>
+			play(({ ann, scan }) => {
+				scan(() => [ann.Data.bag.push({ count: 1, odd: "purchase" }), ann.Data.chest[5].count++, ann.Save()]);
+				expectCurrent(ann);
+			}));
+
+		it("has a purchase's goods inside an item, if the id is outside Data", () =>
+			play(({ ann, scan }) => {
+				scan(() => [rawset(ann.RobloxMetaData as object, "purchase", 1), ann.Data.chest[5].count++]);
+				expectCurrent(ann);
+			}));
+
+		it("has a message's goods inside an item, if the message is marked as processed", () =>
+			play(({ ann, store, scan, pause }) => {
+				let markProcessed: (() => void) | undefined;
+				ann.MessageHandler((_, processed) => (markProcessed = processed));
+				store.MessageAsync("ann", {});
+				pause(10);
+				scan(() => [markProcessed!(), ann.Data.chest[5].count++]);
+				expectCurrent(ann);
+			}));
+
+		it("only skims after a Save if it finds no change that could be an id", () =>
+			play(({ ann, scan }) => {
+				scan(() => [ann.Data.chest[5].count++, ann.Save()]);
+				same(committed(ann).chest[5].count, 1, "the count");
+			}));
+
 		it("includes a player who joins during it", () =>
 			play(({ ann, store, scan }) => {
 				let cat: Profile | undefined;
