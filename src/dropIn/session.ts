@@ -175,6 +175,7 @@ export class Session implements Scanned {
 		this.host = host;
 		// Once the session has ended, the game may clear the tables, so a difference is no longer a change.
 		this.core.session.hasUnscannedChanges = () => this.isActive() && this.late.exist();
+		this.core.session.isEndedByGame = () => !this.isActive();
 		this.connections = [
 			profile.onReleaseRequested.connect(() => this.finish("External")),
 			profile.onReleased.connect(() => this.close()),

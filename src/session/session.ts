@@ -29,6 +29,8 @@ export interface Session<T extends object> {
 	readonly writes: SessionWrites;
 	/** Set by the drop-in. Returns true if the game has changed its tables since the last scan. Must not throw. */
 	hasUnscannedChanges?: () => boolean;
+	/** Set by the drop-in. Returns true once the game sees the session as ended, which is before its release begins. */
+	isEndedByGame?: () => boolean;
 	/**
 	 * Starts the writes that a load may leave to do: correcting the lock's `Presence` flag, and saving large migrated
 	 * data. `idleSeconds` is the time between the record's previous write and the load.

@@ -41,6 +41,7 @@ export class SessionCore<T extends object>
 	public state: SessionState = OPEN;
 	public saveFrom?: number;
 	public hasUnscannedChanges?: () => boolean;
+	public isEndedByGame?: () => boolean;
 	public readonly key: string;
 	public readonly name: ProfileName;
 	public readonly live: LiveData<DeepReadonly<T>>;

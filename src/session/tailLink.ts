@@ -20,6 +20,7 @@ export class TailLink {
 	 */
 	public join(tails: Tails | undefined): void {
 		if (tails !== undefined) this.joined ??= { tails, slot: new TailSlot(this.driver, this.key, this.source) };
+		tails?.enter();
 		this.touch();
 	}
 

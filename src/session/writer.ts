@@ -22,7 +22,7 @@ import { failingWrite, ProfileName, releasedWithout, supersededSave, untoldRelea
 import { isRelease, Outcome, Patience, QueueHost, WriteQueue } from "./queue";
 import { RedoParticipant } from "./redo/participant";
 import { Sender } from "./sender";
-import { dueWrite, hasEnded, SessionEvent, SessionState, WriteKind } from "./state";
+import { dueWrite, hasEnded, isActive, SessionEvent, SessionState, WriteKind } from "./state";
 import { TailLink } from "./tailLink";
 import { Unsaved } from "./unsaved";
 
@@ -63,6 +63,7 @@ export interface WriterHost<T extends object> {
 	readonly name: ProfileName;
 	readonly state: SessionState;
 	readonly changes: Changes;
+	readonly isEndedByGame?: () => boolean;
 	readonly profile: {
 		readonly player?: Player;
 		readonly userIds?: ReadonlyArray<number>;
@@ -143,6 +144,7 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			},
 			lastSent: () => sequence.lastSent(),
 			player: () => host.profile.player,
+			isEnding: () => !isActive(host.state) || host.isEndedByGame?.() === true,
 			canSave: () => host.state.kind === "open" && !this.queue.isWorking(),
 			save: () => this.queue.keepUp(),
 			recordBytes: () => this.traffic.saveBytes(live.stable),

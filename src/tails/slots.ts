@@ -21,6 +21,8 @@ export interface TailSource {
 	readonly lastSent: () => number;
 	/** Returns the profile's player, who counts towards the log's size limit until the session ends. */
 	readonly player: () => Player | undefined;
+	/** Returns true if the profile is closed to the game, and waits for its release. */
+	readonly isEnding: () => boolean;
 	/** Returns true if a save could start now: no write is running, and the profile is in no commit. */
 	readonly canSave: () => boolean;
 	/** Starts a save in the background. */
@@ -106,6 +108,8 @@ export class TailSlots {
 	private readonly released = new Set<TailSlot>();
 	/** The number of sessions whose data has changed since the last acknowledged log write. */
 	private ahead = 0;
+	/** The most players that the server had when a session began. */
+	private mostPlayers = 0;
 
 	/**
 	 * Separates the sessions in the JSON string that measures their sizes. Its first character is rare, so searching
@@ -131,6 +135,11 @@ export class TailSlots {
 		this.stale.push(slot);
 		if (!slot.isListed) this.listed.push(slot);
 		slot.isListed = true;
+	}
+
+	/** Call this when a session begins. */
+	public notePlayers(): void {
+		this.mostPlayers = math.max(this.mostPlayers, this.platform.players.GetPlayers().size());
 	}
 
 	/** Drops an ended session at once instead of at the next log write, since an outage can stop those writes. */
@@ -283,17 +292,20 @@ export class TailSlots {
 
 	/**
 	 * Returns the number of players for the log's size limit, at least 1. Players who left count until they are
-	 * released.
+	 * released. A profile of a drop-in or from `load` names no player, so each such key that waits for its release
+	 * counts as one, up to the most players that the server has had.
 	 */
 	public players(): number {
 		const present = this.platform.players.GetPlayers();
 		if (present.size() >= CROWD) return present.size();
 		const players = new Set(present);
-		for (const { source } of this.listed) {
+		const endingKeys = new Set<string>();
+		for (const { source, key } of this.listed) {
 			const player = source.player();
+			if (player === undefined && source.isEnding()) endingKeys.add(key);
 			if (player !== undefined && players.add(player).size() >= CROWD) break;
 		}
-		return math.max(1, players.size());
+		return math.max(1, players.size(), math.min(players.size() + endingKeys.size(), this.mostPlayers));
 	}
 
 	/**

@@ -134,6 +134,11 @@ export class Tails {
 		this.slots.touch(slot, hasNewData);
 	}
 
+	/** Call this when a session joins the log. Does not yield. */
+	public enter(): void {
+		this.slots.notePlayers();
+	}
+
 	/** Removes a session that has ended from the log. Does not yield. */
 	public leave(slot: TailSlot): void {
 		this.slots.remove(slot);
