@@ -60,9 +60,7 @@ export class RequestBudget {
 	 * its driver is closing and enough budget remains for releases and commits.
 	 */
 	public awaitMessageTurn(isClosing: () => boolean, isBehind?: () => boolean): void {
-		this.messages.wait(
-			() => isBehind?.() === true || (isClosing() && this.left() > this.releases() && !this.isShort()),
-		);
+		this.messages.wait(() => isBehind?.() === true || (isClosing() && this.coversReleases() && !this.isShort()));
 	}
 
 	/** Call this with 1 when a session joins a commit, and with -1 when it leaves. Does not yield. */
@@ -79,6 +77,16 @@ export class RequestBudget {
 	/** Returns true if there is enough budget for optional requests, which only shorten a wait. Does not yield. */
 	public hasPlenty(): boolean {
 		return this.left() > RESERVE.max + this.platform.players.GetPlayers().size();
+	}
+
+	/** Returns true if the budget exceeds every profile's release plus `spare` requests. Does not yield. */
+	public coversReleases(spare = 0): boolean {
+		return this.left() > this.releases() + spare;
+	}
+
+	/** Returns true if an optional save leaves enough for commits, joins and every release. Does not yield. */
+	public allowsExtraSave(): boolean {
+		return !this.isShortForLookups(LEAD) && this.coversReleases(this.floor());
 	}
 
 	/** Returns true if a request would have to wait in Roblox's queue. Does not yield. */

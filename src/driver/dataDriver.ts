@@ -109,6 +109,7 @@ export class DataDriver<T extends object> {
 			onBarred: (session) => this.profileBarred(session),
 		});
 		this.parts = parts;
+		parts.autosave.makesExtraSaves = true;
 		this.onSaved = parts.onSaved;
 		this.closeBy = (deadline) => parts.closeBy(deadline).success && !parts.context.trades.mayLand();
 		const { place } = parts.context.store;
@@ -152,6 +153,7 @@ export class DataDriver<T extends object> {
 		if (this.parts.context.isClosing && !this.server.isClosing())
 			error(`Baton: driver "${this.name}" is closed and cannot be attached; create a new driver`, 2);
 		this.kernel = kernel;
+		this.parts.autosave.makesExtraSaves = false;
 		// Connect from one of Baton's threads, because Roblox disconnects what a script connected when that script is
 		// destroyed.
 		inOwnThread(this.platform, () => {

@@ -87,7 +87,7 @@ export class DriverParts<T extends object> {
 				key,
 			});
 	};
-	private readonly autosave: Autosave;
+	public readonly autosave: Autosave;
 	private readonly flushes: Autosave;
 	/** Set while this driver shortens the saves' wait for the log. See `Tails.hurry`. */
 	private endHurry?: () => void;

@@ -1,5 +1,6 @@
 import { Job, SchedulerLike } from "../util/scheduler";
 import { Platform } from "../platform/platform";
+import { ExtraSaved, extraSavesOf } from "./extraSaves";
 import { WriteQueue } from "./queue";
 
 /** Seconds between checks for due profiles. */
@@ -14,7 +15,7 @@ const SPREAD = 0.6180339887;
 const TURN_SLACK = 1.02;
 
 /** The members of a profile that {@link Autosave} uses. */
-export interface Autosaved {
+export interface Autosaved extends ExtraSaved {
 	/** `lastWritten` is when the profile's last successful write was acknowledged, on the platform's clock. */
 	readonly sequence: { readonly lastWritten: number };
 	readonly queue: Pick<WriteQueue, "keepUp" | "isWorking">;
@@ -56,6 +57,8 @@ export interface AutosaveOptions {
  * Invariant: it only starts saves and never waits for one, so a save that hangs or fails delays no other.
  */
 export class Autosave {
+	/** If true, a changed profile requests an extra save in each period that `coveredSeconds` would skip. */
+	public makesExtraSaves = false;
 	private readonly turns = new Map<Autosaved, Turn>();
 	/** The profiles by the second in which each is due next, so that a tick need not check hundreds of them. */
 	private readonly due = new Map<number, Array<Turn>>();
@@ -106,6 +109,7 @@ export class Autosave {
 
 	public remove(profile: Autosaved): void {
 		this.turns.delete(profile);
+		extraSavesOf(this.platform).cancel(profile);
 	}
 
 	private start(scheduler: SchedulerLike): void {
@@ -141,6 +145,7 @@ export class Autosave {
 				this.plan(turn);
 			}
 		}
+		extraSavesOf(this.platform).start();
 	}
 
 	private take(turn: Turn, now: number): void {
@@ -153,7 +158,10 @@ export class Autosave {
 		if (isSaveDue) turn.saveAt = this.nextAt(phase, periodSeconds);
 		if (isRenewalDue) turn.renewAt = this.nextAt(phase, renewSeconds);
 		const age = now - profile.sequence.lastWritten;
-		if (coveredSeconds !== undefined && profile.isCovered?.() === true && age < coveredSeconds) return;
+		if (coveredSeconds !== undefined && profile.isCovered?.() === true && age < coveredSeconds) {
+			if (isSaveDue && this.makesExtraSaves && profile.isDirty()) extraSavesOf(this.platform).request(profile);
+			return;
+		}
 		const isHeldBack = (isSaveDue || isOwed) && profile.isHeldBack?.() === true;
 		const isWanted = (isSaveDue || (isOwed && !isHeldBack)) && profile.isDirty();
 		const lacksQuota = isWanted && profile.hasSpareQuota?.() === false;

@@ -1,3 +1,4 @@
+import { LARGE_BYTES } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { unresolvedTransaction } from "../record/recordErrors";
 import { StoredMessage, StoredRecord } from "../record/types";
@@ -229,6 +230,15 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 
 	public hasSpareQuota(): boolean {
 		return this.traffic.hasSpareQuota(this.live.stable);
+	}
+
+	public tryExtraSave(): boolean {
+		const { isClosing, store } = this.host.context;
+		if (isClosing || !this.isDirty() || store.budget?.allowsExtraSave() === false) return false;
+		// A save of a large record could make its next commit wait a minute for the key's write quota.
+		if (this.traffic.saveBytes(this.live.stable) >= LARGE_BYTES || !this.hasSpareQuota()) return false;
+		this.queue.keepUp();
+		return true;
 	}
 
 	private isRecordBehind(): boolean {
