@@ -114,7 +114,10 @@ export class DataDriver<T extends object> {
 		this.closeBy = (deadline) => parts.closeBy(deadline).success && !parts.context.trades.mayLand();
 		const { place } = parts.context.store;
 		const sessions = {
-			hurry: () => parts.hurry(),
+			hurry: () => {
+				parts.hurry();
+				parts.planEarlyFlush();
+			},
 			end: () => parts.endSessions(),
 			list: () => parts.slots.sessions(),
 		};
@@ -184,7 +187,7 @@ export class DataDriver<T extends object> {
 		const open = (): Result<Session<T>> => {
 			if (!request.success) return request;
 			this.parts.link.start();
-			return this.parts.opener.open(request.value);
+			return gameCallsOf(this.platform).trackRead(() => this.parts.opener.open(request.value));
 		};
 		const loaded = runOutside(this.platform, "driver.load", open, "Load the profile before that call");
 		if (loaded.success) return withDataHint(ok(loaded.value.profile), "load", this.platform);
@@ -343,15 +346,19 @@ export class DataDriver<T extends object> {
 		if (at !== undefined) checkMoment('driver.peek: option "at"', at, this.platform.time(), 3);
 		const named = this.parts.keys.of(key);
 		if (!named.success) return named;
-		if (at === undefined && savesFirst !== true) return peek(this.parts, named.value);
+		return gameCallsOf(this.platform).trackRead(() => this.peekKey(named.value, at, savesFirst));
+	}
+
+	private peekKey(key: string, at?: number, savesFirst?: boolean): Result<DeepReadonly<T> | undefined> {
+		if (at === undefined && savesFirst !== true) return peek(this.parts, key);
 		if (at === undefined) stayOutside(this.platform, "driver.peek", "Peek before that call");
 		const { store } = this.parts.context;
 		// Wait for request budget here, because the reads below are shared with restores and messages, which must not
 		// wait (rule X21).
-		if (store.budget?.giveWayToAll() === false) return store.throttled(named.value);
-		if (at !== undefined) return peekAt(this.parts.context, named.value, at);
-		inOwnThread(this.platform, () => haveSaved(this.parts, named.value));
-		return peek(this.parts, named.value);
+		if (store.budget?.giveWayToAll() === false) return store.throttled(key);
+		if (at !== undefined) return peekAt(this.parts.context, key, at);
+		inOwnThread(this.platform, () => haveSaved(this.parts, key));
+		return peek(this.parts, key);
 	}
 
 	/**
@@ -367,7 +374,8 @@ export class DataDriver<T extends object> {
 			error("Baton: driver.listVersions needs a limit that is a whole number, 1 or more", 2);
 		}
 		const named = this.parts.keys.of(key);
-		return named.success ? listVersions(this.parts.context.store, named.value, limit) : named;
+		if (!named.success) return named;
+		return gameCallsOf(this.platform).trackRead(() => listVersions(this.parts.context.store, named.value, limit));
 	}
 
 	/**

@@ -8,7 +8,7 @@ const POLL_SECONDS = 0.05;
 
 /**
  * Yields at the start of a shutdown while the game may still use its drivers (rule 7.4): for one poll, in which its
- * `BindToClose` callbacks start; while it waits for a send, save or commit, and one poll longer; and while the players
+ * `BindToClose` callbacks start; while `GameCalls` counts a running call, and one poll longer; and while the players
  * of `profiles` leave, since its `PlayerRemoving` handlers may edit them.
  */
 export function awaitGracePeriod(platform: Platform, profiles: ReadonlyArray<{ readonly active: boolean }>): void {

@@ -170,6 +170,7 @@ export class ServerState {
 		const runInTime = (jobs: ReadonlyArray<() => void>): boolean =>
 			runAll(platform, jobs, began + SHUTDOWN.server - platform.clock());
 		this.phase = { kind: "grace" };
+		gameCallsOf(platform).isClosing = true;
 		for (const handler of this.closingHandlers) handler();
 		for (const { sessions } of this.drivers) sessions?.hurry();
 		if (isAwaited && this.drivers.some(({ sessions }) => sessions?.list !== undefined)) {

@@ -4,6 +4,7 @@ import { DriverParts } from "../driver/driverParts";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
 import { checkColon, checkDot } from "../util/callStyle";
+import { gameCallsOf } from "../util/gameCalls";
 import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
 import { inOwnThread } from "../util/ownThread";
@@ -120,7 +121,8 @@ class OpenStock implements Stock<object, unknown> {
 	public left(): Result<number> {
 		checkColon(this, OpenStock);
 		const { keys, shards } = this.kind;
-		return inOwnThread(keys.context.store.platform, () => shards.left());
+		const { platform } = keys.context.store;
+		return gameCallsOf(platform).trackRead(() => inOwnThread(platform, () => shards.left()));
 	}
 }
 

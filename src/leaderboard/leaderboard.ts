@@ -4,6 +4,7 @@ import { ErasureTemplate } from "../driver/erase";
 import { DeepReadonly } from "../data/deepReadonly";
 import { ok, Result } from "../result";
 import { checkColon, checkDot } from "../util/callStyle";
+import { gameCallsOf } from "../util/gameCalls";
 import { isA, optionProblems } from "../util/options";
 import { logWarning } from "../util/warnings";
 import { Board } from "./board";
@@ -93,7 +94,7 @@ class OpenLeaderboard implements Leaderboard {
 		if (weeksAgo !== 0 && !(this.store.isWeekly && weeksAgo === 1)) {
 			error("Baton: leaderboard.top: weeksAgo must be 0; 1 works only with a weekly leaderboard", 2);
 		}
-		const places = this.cache.get(weeksAgo);
+		const places = gameCallsOf(this.cache.platform).trackRead(() => this.cache.get(weeksAgo));
 		return places.success ? ok(places.value.filter((_, place) => place < count)) : places;
 	}
 

@@ -27,7 +27,7 @@ export class TopCache {
 	private isStale = false;
 
 	public constructor(
-		private readonly platform: Platform,
+		public readonly platform: Platform,
 		private readonly store: BoardStore,
 	) {}
 

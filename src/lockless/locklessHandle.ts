@@ -46,7 +46,8 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 	public fetch(): Result<DeepReadonly<T>> {
 		checkColon(this, LocklessHandle);
 		const closed = this.closedError();
-		return closed !== undefined ? err(closed) : this.shared.fetch();
+		if (closed !== undefined) return err(closed);
+		return gameCallsOf(this.shared.context.store.platform).trackRead(() => this.shared.fetch());
 	}
 
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<undefined> {

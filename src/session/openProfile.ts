@@ -239,7 +239,10 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public reacquire(): Result<undefined> {
 		checkColon(this, OpenProfile);
 		if (this.active) return this.session.reacquire();
-		return runOutside(this.session.context.store.platform, "profile.reacquire", () => this.session.reacquire());
+		const { platform } = this.session.context.store;
+		return runOutside(platform, "profile.reacquire", () =>
+			gameCallsOf(platform).trackRead(() => this.session.reacquire()),
+		);
 	}
 
 	public onChangeOf<V>(pick: (data: DeepReadonly<T>) => V, handler: (now: V, before: V) => void): () => void {

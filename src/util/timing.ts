@@ -275,7 +275,9 @@ export const SHUTDOWN = {
 	server: DRIVERS + 0.02,
 	/** The longest that the drivers stay open for the game's own shutdown code (rule 7.4). */
 	grace: 10,
-	/** How much of that time a shutdown waits for the remaining players to leave. */
+	/** How long they stay open after a send of that code, which may send in parallel and poll for the results. */
+	afterSend: 1,
+	/** How much of `grace` a shutdown waits for the remaining players to leave. */
 	leavers: 3,
 	/**
 	 * A driver stops waiting for commits this long before its deadline, to leave time for a release and three retries

@@ -3,8 +3,10 @@ import { Messenger } from "../../src/message/messenger";
 import { GameCalls } from "../../src/util/gameCalls";
 import { StoredMeta, StoredRecord } from "../../src/record/types";
 import { drivers } from "./game";
-import { RuleMutant } from "./mutant";
+import { Load, RuleMutant } from "./mutant";
 import { changeTransforms, classOf, isRecord, onStores, replace, writesRecord } from "./seam";
+
+const gameCalls = (load: Load) => classOf<GameCalls>(load, "src/util/gameCalls", "GameCalls");
 
 /** Rules 7.1 to 7.5: leaving. */
 export const leaving: ReadonlyArray<RuleMutant> = [
@@ -52,8 +54,17 @@ export const leaving: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a shutdown closes the drivers while the game waits for a call",
 		rules: ["7.4"],
-		breaks: (load) =>
-			replace(classOf<GameCalls>(load, "src/util/gameCalls", "GameCalls"), "idleSeconds", () => () => 1),
+		breaks: (load) => replace(gameCalls(load), "idleSeconds", () => () => 1),
+	},
+	{
+		name: "a shutdown closes the drivers during a load or read of the game's shutdown code",
+		rules: ["7.4"],
+		breaks: (load) => replace(gameCalls(load), "trackRead", () => (_, call) => call()),
+	},
+	{
+		name: "a shutdown closes the drivers while the game polls for its sends",
+		rules: ["7.4"],
+		breaks: (load) => replace(gameCalls(load), "trackSend", () => (calls, call) => calls.track(call)),
 	},
 	{
 		name: "a closed driver still sends",

@@ -67,6 +67,7 @@ export const RARE_STATES: ReadonlyArray<string> = [
 	"impatient: parcel kept by its sender",
 	SHUTDOWN_STATES.sent,
 	SHUTDOWN_STATES.cut,
+	SHUTDOWN_STATES.loaded,
 	"closed server left nothing",
 	"server cleared away by a sweep",
 	"left locks of the dead",

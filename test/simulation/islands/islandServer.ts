@@ -7,6 +7,8 @@ import { Judge, SESSION } from "../judge/judge";
 
 export const STORES = { guilds: "Guilds", islands: "Islands", players: "Players" };
 export const GUILD = "Guild_1";
+/** The island that shutdown code loads. */
+export const WINNER = "Island_3";
 /** The seconds within which Baton promises to end a shutdown. */
 const SHUTDOWN_SECONDS = 28;
 
@@ -76,7 +78,7 @@ export class IslandServer {
 	/** Loads an island, or lets a player join. Yields. */
 	public open(key: string): void {
 		const { server, shared, loading } = this;
-		if (this.profileOf(key) !== undefined || loading.has(key) || server.closing) return;
+		if (this.profileOf(key) !== undefined || loading.has(key) || (server.closing && key !== WINNER)) return;
 		const [user, since] = [userOf(key), server.world.now()];
 		loading.add(key);
 		this.leave(key);
@@ -130,6 +132,12 @@ export class IslandServer {
 	/** Yields. */
 	public save(key: string): void {
 		(key === GUILD ? this.guild : this.profileOf(key))?.save();
+	}
+
+	/** Fetches the guild, or peeks at an island. Yields. */
+	public read(key: string): void {
+		if (key === GUILD) this.guild.fetch();
+		else this.islands.peek(key);
 	}
 
 	/** Changes two profiles atomically. Yields. */

@@ -6,7 +6,7 @@ import { endFaults, REJOIN_SECONDS } from "../common/recoveryBound";
 import { Findings, SideReport } from "../common/sideGame";
 import { idOfMessage, idsOf } from "../differential/apis";
 import { Judge } from "../judge/judge";
-import { GUILD, IslandServer, Shared, STORES } from "./islandServer";
+import { GUILD, IslandServer, Shared, STORES, WINNER } from "./islandServer";
 import { payRefunds } from "./shutdownCode";
 
 const ISLANDS = ["Island_1", "Island_2"];
@@ -85,7 +85,7 @@ function finish(shared: Shared): void {
 	const server = world.startServer();
 	const last = server.run(() => new IslandServer(server, shared));
 	const deadline = world.now() + REJOIN_SECONDS;
-	const missing = (): Array<string> => KEYS.filter((key) => last.profileOf(key) === undefined);
+	const missing = (): Array<string> => [...KEYS, WINNER].filter((key) => last.profileOf(key) === undefined);
 	while (!missing().isEmpty() && world.now() < deadline) {
 		for (const key of missing()) move(key, last);
 		world.wait(5);
@@ -94,7 +94,7 @@ function finish(shared: Shared): void {
 	judge.finish();
 }
 
-/** Plays drivers that only call `load`, and a game that edits and sends in `BindToClose`. */
+/** Plays drivers that only call `load`, and a game that loads, edits and sends in `BindToClose`. */
 export function playIslands(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("islands");
 	const profile = random.chance(0.7) ? "live" : "fast";

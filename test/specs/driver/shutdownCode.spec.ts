@@ -1,10 +1,10 @@
 import { ShutdownOrder } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World, WorldOptions } from "../../../kit/cloud/world";
-import { editing, LocklessProfile, Message, Profile, trade, transaction } from "../../../src";
+import { editing, leaderboard, LocklessProfile, Message, Profile, stock, trade, transaction } from "../../../src";
 import { expectText, failureOf, must, same } from "../assertions";
 import { Lobby } from "../dropIn/lobby";
-import { Coins, Game, KEY, recordOf, STORE } from "../game";
+import { Coins, Game, KEY, recordOf, recordWith, STORE } from "../game";
 
 const ORDERS: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
 const [ISLAND, GUILD] = ["Island", "Guild"];
@@ -110,6 +110,18 @@ export = () => {
 		"a lockless close": ({ guild }) => guild.increment("coins", 1) && guild.close(),
 		"driver.close": ({ guild, guilds }) => guild.increment("coins", 1) && guilds.driver.close(),
 		"a trade": ({ island, islands }) => trade(island, islands.driver.get("A")!, () => [{ coins: 1 }, { coins: 1 }]),
+		"a load": ({ players }) => players.driver.load(REFUNDED),
+		"a reacquire": ({ islands }) => {
+			const other = islands.driver.get("A")!;
+			return other.release() && other.reacquire();
+		},
+		"a peek": ({ players }) => players.driver.peek(REFUNDED),
+		"a peek with savesFirst": ({ players }) => players.driver.peek(REFUNDED, { savesFirst: true }),
+		listVersions: ({ islands }) => islands.driver.listVersions("A"),
+		"a fetch": ({ guild }) => guild.fetch(),
+		"a leaderboard's top": ({ players }) => leaderboard(players.driver, "Richest", ({ coins }) => coins).top(1),
+		"a stock's left": ({ players }) =>
+			stock(players.driver, "Hat", { count: 1, take: () => 1, give: () => {} }).left(),
 		"a transaction": ({ guild }) => transaction([guild], (ctx) => ctx.set(guild, { coins: 1 })),
 	};
 	for (const name of [...(calls as unknown as Map<string, unknown>)].map(([each]) => each).sort()) {
@@ -123,6 +135,99 @@ export = () => {
 				same(arena.islands.coins(ISLAND), 40, "the island");
 			};
 			inArena(body, { profile: "live" });
+		});
+	}
+
+	for (const isGameFirst of [false, true]) {
+		it(`rule 7.4: shutdown code can poll for parallel sends, and then pay (the game is first: ${isGameFirst})`, () => {
+			const body = (arena: Arena): void => {
+				arena.islands.set(arena.island, 200);
+				arena.close(() => {
+					const results = new Array<boolean>();
+					for (const index of $range(0, 3))
+						arena.players.server.spawn(() => results.push(arena.refund.send(REFUNDED + index, 50).success));
+					while (results.size() < 4) arena.wait(0.9);
+					for (const isSent of results) if (isSent) arena.island.increment("coins", -50);
+				});
+				same(`${arena.islands.coins(ISLAND)} ${arena.refunded(4)}`, "0 200", "the pot and the refunds");
+			};
+			inArena(body, {}, isGameFirst);
+		});
+
+		it(`rule 7.4: shutdown code can load a winner, and pay the pot (the game is first: ${isGameFirst})`, () => {
+			const body = (arena: Arena): void => {
+				arena.islands.set(arena.island, 200);
+				arena.close(() => {
+					arena.island.set("coins", 0);
+					const winner = arena.players.driver.load(REFUNDED);
+					arena.wait();
+					(winner.success ? winner.value : arena.island).increment("coins", 200);
+				});
+				same(`${arena.islands.coins(ISLAND)} ${arena.refunded(1)}`, "0 200", "the pot and the winner");
+				same(arena.players.lock(`Player_${REFUNDED}`), undefined, "the winner's lock");
+			};
+			inArena(body, { profile: "live" }, isGameFirst);
+		});
+	}
+
+	it("loops that read or sent before the shutdown do not prolong it, nor do cached reads", () => {
+		inArena((arena, world) => {
+			const { server, driver } = arena.players;
+			const board = server.run(() => leaderboard(driver, "Richest", ({ coins }) => coins));
+			const every = (seconds: number, call: () => unknown): unknown =>
+				server.spawn(() => {
+					for (;;) {
+						call();
+						arena.wait(seconds);
+					}
+				});
+			every(0.01, () => driver.peek(REFUNDED));
+			every(0.5, () => arena.refund.send(REFUNDED, 1));
+			every(0.01, () => server.spawn(() => board.top(1)));
+			// A player who never leaves keeps the drivers open for a second, in which every loop makes a call.
+			arena.players.join();
+			world.wait(0.5);
+			const seconds = arena.close(undefined, "closeOnly");
+			must(seconds < 2, `it took ${seconds} s`);
+		});
+	});
+
+	it("twelve servers that close together store their players' last deposits in a 150 KB guild [long]", () => {
+		for (const seed of $range(1, 3)) {
+			simulate({ seed, profile: "live" }, (world) => {
+				world.store("Guilds").set(GUILD, recordWith({ coins: 0, history: string.rep("x", 150_000) }));
+				const hosts = table.create(12, 0).map((_, index) => {
+					const lobby = new Game(world).attach();
+					return { lobby, guilds: lobby.another("Guilds"), ...lobby.join(index + 1) };
+				});
+				world.wait(60);
+				for (const { lobby, guilds, player, profile } of hosts) {
+					const guild = lobby.run(() => guilds.driver.lockless(GUILD).unwrap());
+					lobby.run(() => guild.increment("coins", 100));
+					profile.onReleasing(() => guild.increment("coins", 1));
+					lobby.server.spawn(() => lobby.server.shutdown({ order: "closeOnly" }));
+					world.after(0.3, () => lobby.server.leave(player));
+				}
+				world.wait(31);
+				same(hosts[0].guilds.coins(GUILD), 1212, `the guild, with seed ${seed}`);
+			});
+		}
+	});
+
+	for (const cause of ["a later call of the game", "a low request budget"]) {
+		it(`lockless updates are saved during the grace period after ${cause}`, () => {
+			inArena((arena, world) => {
+				const { players, guild } = arena;
+				players.join();
+				players.run(() => guild.increment("coins", 1));
+				const isLow = cause === "a low request budget";
+				if (isLow) rawset(players.server.platform.dataStores, "GetRequestBudgetForRequestType", () => 2);
+				else world.after(0.3, () => players.start(() => arena.refund.send(REFUNDED, 1)));
+				let early: number | undefined;
+				world.after(0.8, () => (early = arena.guilds.coins(GUILD)));
+				arena.close(undefined, "closeOnly");
+				same(early, 1, "the guild");
+			});
 		});
 	}
 
