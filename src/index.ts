@@ -1,66 +1,43 @@
-export {
-	Answer,
-	Backend,
-	BackendTraits,
-	Change,
-	KeyPage,
-	ReadRecord,
-	RecordInfo,
-	RecordVersion,
-	Transform,
-} from "./backend/backend";
-export { BackendContext, BackendFactory } from "./backend/factory";
-export { httpBackend } from "./backend/http/http";
-export { HttpOptions, SecretHeader } from "./backend/http/options";
-export { memoryBackend } from "./backend/memory";
-export { MemoryRecords } from "./backend/memoryRecords";
-export { MemoryDriver, MemoryDriverOptions, MemoryRead, MemorySet } from "./handoff/memoryDriver";
-export { MessageDriver, MessageDriverOptions, Subscription } from "./handoff/messageDriver";
-export { Job, JobOptions, JobPriority, Scheduler, SchedulerLike, SchedulerOptions } from "./util/scheduler";
+// The entry points. They are implemented in driver/dataDriver.ts, transaction/trade.ts and transaction/transaction.ts.
+// ./compat wraps them to support the API of version 0.1.
 export { DataDriver, trade, transaction } from "./compat";
-export { Api01, TradeResult, TransactionConfig } from "./compat/types01";
+
+// A driver's options, observers, session endings and erasure.
+export { DriverOptions, LoadOptions, PeekOptions, Starter, StudioMode } from "./driver/options";
+export { ProfileObserver } from "./driver/observers";
+export { SessionEndHandler, SessionEndReason } from "./driver/sessionEnd";
+export { ErasureTemplate } from "./driver/erase";
+export { UserLike } from "./platform/user";
+
+// Profiles: reading and editing data, with or without a session lock.
+export { Profile } from "./session/profile";
+export { LocklessProfile } from "./lockless/locklessProfile";
 export { Draft, editing, EditPath } from "./session/editing";
 export { FieldOf, NumberFieldOf } from "./session/fields";
-export { ErasureTemplate } from "./driver/erase";
-export { Health, health, onMetric, onWarning, ServiceStatus } from "./driver/monitoring";
-export { Kernel, KernelEvents, KernelSessions, plainKernel } from "./driver/kernel";
-export { ProfileObserver } from "./driver/observers";
-export { DriverOptions, LoadOptions, PeekOptions, Starter, StudioMode } from "./driver/options";
-export { Profile } from "./session/profile";
-export { SessionEndHandler, SessionEndReason } from "./driver/sessionEnd";
-export { BatonError, ErrorDetails, ErrorType, LockHolder, LostChanges, RobloxErrorKind } from "./errors";
-export { HandoffDriver } from "./handoff/drivers";
-export { Handoff } from "./handoff/handoff";
-export { HandoffOptions } from "./handoff/serverParts";
-export { PresenceReading, PresenceStore } from "./handoff/presence";
-export { Leaderboard, leaderboard, LeaderboardOptions } from "./leaderboard/leaderboard";
-export { RankedUser } from "./leaderboard/boardStore";
-export { DataStore2Options, fromDataStore2 } from "./legacy/fromDataStore2";
-export { fromLapis } from "./legacy/fromLapis";
-export { LegacyOptions } from "./legacy/legacyOptions";
-export { fromProfileStore, ProfileExtras } from "./legacy/fromProfileStore";
-export { LocklessProfile } from "./lockless/locklessProfile";
-export { Message, SendOptions } from "./message/message";
-export { Platform } from "./platform/platform";
-export { robloxPlatform } from "./platform/roblox";
-export { UserLike } from "./platform/user";
-export { boundReceipts, ReceiptHandler, ReceiptHandlers, ReceiptOptions, receipts } from "./receipts/receipts";
+
+// Data types, migrations, and storing Roblox values.
 export { DeepReadonly } from "./data/deepReadonly";
-export { ImportLegacy, LegacyFormat, LegacyKeyInfo, LegacyLock, LegacyRecord } from "./legacy/importLegacy";
 export { Migration } from "./data/migrations";
 export { fromStored, RobloxValue, Stored, toStored } from "./data/robloxValues";
-export { leaderstats, LeaderstatsOptions } from "./replication/leaderstats";
-export { replicate, ReplicateOptions } from "./replication/replicate";
+
+// Results, errors and signals.
 export { Err, Ok, Result, err, ok } from "./result";
-export { Journal, JournalEntry, JournalState } from "./recovery/journal";
-export { Recovery, RecoveryReason } from "./recovery/recovery";
+export { BatonError, ErrorDetails, ErrorType, LockHolder, LostChanges, RobloxErrorKind } from "./errors";
+export { BatonConnection, BatonSignal, Signal, SignalConnection, Subscribable } from "./util/signal";
+
+// The options, callbacks and outcomes of trades and transactions.
 export { TradeChange, TradeOptions } from "./transaction/trade";
 export { TransactionOptions } from "./transaction/options";
 export { TransactionOutcome } from "./transaction/options";
 export { Transactable, TransactionContext, TransactionProfile } from "./transaction/context";
-export { BatonConnection, BatonSignal, Signal, SignalConnection, Subscribable } from "./util/signal";
-export { BatonWarning, WarningSeverity } from "./util/warnings";
-export { MetricHandler } from "./util/metrics";
+
+// Developer product purchases.
+export { boundReceipts, ReceiptHandler, ReceiptHandlers, ReceiptOptions, receipts } from "./receipts/receipts";
+
+// Messages to players who may be offline or on another server.
+export { Message, SendOptions } from "./message/message";
+
+// Escrow and limited stock: exchanges between a player and a shared key.
 export { escrow, stock } from "./escrow/escrow";
 export {
 	Escrow,
@@ -71,6 +48,19 @@ export {
 	Stock,
 	StockDefinition,
 } from "./escrow/types";
+
+// Replication to clients, leaderstats and leaderboards.
+export { replicate, ReplicateOptions } from "./replication/replicate";
+export { leaderstats, LeaderstatsOptions } from "./replication/leaderstats";
+export { Leaderboard, leaderboard, LeaderboardOptions } from "./leaderboard/leaderboard";
+export { RankedUser } from "./leaderboard/boardStore";
+
+// Monitoring: health, warnings and metrics.
+export { Health, health, onMetric, onWarning, ServiceStatus } from "./driver/monitoring";
+export { BatonWarning, WarningSeverity } from "./util/warnings";
+export { MetricHandler } from "./util/metrics";
+
+// Drop-in replacements for ProfileStore and ProfileService.
 export { ProfileService, ProfileStore } from "./dropIn";
 export { ProfileSignal } from "./dropIn/emitter";
 export {
@@ -90,3 +80,49 @@ export {
 	StoreVersionQuery,
 	TradeProblem,
 } from "./dropIn/storeTypes";
+
+// Importing data from other libraries.
+export { DataStore2Options, fromDataStore2 } from "./legacy/fromDataStore2";
+export { fromLapis } from "./legacy/fromLapis";
+export { fromProfileStore, ProfileExtras } from "./legacy/fromProfileStore";
+export { LegacyOptions } from "./legacy/legacyOptions";
+export { ImportLegacy, LegacyFormat, LegacyKeyInfo, LegacyLock, LegacyRecord } from "./legacy/importLegacy";
+
+// Storage backends: HTTP, in-memory, and the interface for a custom one.
+export { httpBackend } from "./backend/http/http";
+export { HttpOptions, SecretHeader } from "./backend/http/options";
+export { memoryBackend } from "./backend/memory";
+export { MemoryRecords } from "./backend/memoryRecords";
+export {
+	Answer,
+	Backend,
+	BackendTraits,
+	Change,
+	KeyPage,
+	ReadRecord,
+	RecordInfo,
+	RecordVersion,
+	Transform,
+} from "./backend/backend";
+export { BackendContext, BackendFactory } from "./backend/factory";
+
+// Lock handoff between servers: heartbeats and release requests.
+export { Handoff } from "./handoff/handoff";
+export { HandoffOptions } from "./handoff/serverParts";
+export { MemoryDriver, MemoryDriverOptions, MemoryRead, MemorySet } from "./handoff/memoryDriver";
+export { MessageDriver, MessageDriverOptions, Subscription } from "./handoff/messageDriver";
+export { HandoffDriver } from "./handoff/drivers";
+export { PresenceReading, PresenceStore } from "./handoff/presence";
+
+// Recovery of interrupted trades.
+export { Recovery, RecoveryReason } from "./recovery/recovery";
+export { Journal, JournalEntry, JournalState } from "./recovery/journal";
+
+// Replaceable dependencies, for tests and frameworks: Roblox services, the kernel and the scheduler.
+export { Platform } from "./platform/platform";
+export { robloxPlatform } from "./platform/roblox";
+export { Kernel, KernelEvents, KernelSessions, plainKernel } from "./driver/kernel";
+export { Job, JobOptions, JobPriority, Scheduler, SchedulerLike, SchedulerOptions } from "./util/scheduler";
+
+// Types for drivers with `api: "0.1"`.
+export { Api01, TradeResult, TransactionConfig } from "./compat/types01";
