@@ -136,7 +136,7 @@ export = () => {
 				});
 			});
 
-			it("a request retries the holder's failed final save at once, and is answered when that succeeds", () => {
+			it("a request makes the holder retry its failed final save at once, which completes the handoff", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const before = servers.settle(s1, 5, 1);

@@ -42,7 +42,7 @@ export = () => {
 			must(holder.holds(), "the holder has lost its lock");
 		}));
 
-	it("rule T4.7: an old copy of the map, without the holder's heartbeat, proves nothing", () =>
+	it("rule T4.7: a stale read that lacks the holder's heartbeat does not prove a crash", () =>
 		playFull((holder, world) => {
 			const other = new Game(world);
 			replace(other.server.platform.memoryStores, "GetHashMap", (open) => (service, name) => {
@@ -60,7 +60,7 @@ export = () => {
 		}));
 
 	for (const release of ESCROW_RELEASES) {
-		it(`rule T4.7: a server of ${release} keeps its lock while it lives, and is proved to have stopped after its crash`, () =>
+		it(`rule T4.7: a server of ${release} keeps its lock in a full MemoryStore, until it crashes`, () =>
 			playFull((holder, world) => {
 				const other = new Game(world).attach();
 				const { player, cause } = other.arrive();
@@ -100,7 +100,7 @@ export = () => {
 			must(units > 25 && units <= 80, `it takes ${units} units`);
 		}));
 
-	it("rule T4.7: a probe that finds room leaves no heartbeat behind", () =>
+	it("rule T4.7: a probe never creates the crashed server's heartbeat, even if MemoryStore has room", () =>
 		playFull((holder, world) => {
 			holder.server.crash();
 			const coming = new Game(world).attach().coming();

@@ -55,7 +55,7 @@ export = () => {
 		});
 	});
 
-	it("a proof that was not confirmed for 3 s does not count", () => {
+	it("a crash proof expires 3 s after it was last confirmed", () => {
 		watching((watch, holder, pause, clock) => {
 			watch.meet(LOCK);
 			holder.death = { tails: TAILS, since: clock(), at: clock() };

@@ -77,7 +77,7 @@ function failing(s1: Game, nth: number): void {
 
 // Rules 4.2 and 8.1: every write of an adoption lands late, once and twice, at every later step.
 export = () => {
-	describe("rule 4.2: a release is applied late, after a rejoin has adopted its session", () => {
+	describe("rule 4.2: no data or lock is lost if a release is applied after a rejoin adopted its session", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`${seconds} s after it was sent`, () => {
 				play((servers, s1) => {
@@ -89,7 +89,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: an adoption's write is applied late, after it returned an error", () => {
+	describe("rule 4.2: no data or lock is lost if an adoption's write returns an error and is applied late", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`${seconds} s after it was sent`, () => {
 				play((servers, s1) => {
@@ -109,7 +109,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: a successful adoption's write is applied a second time", () => {
+	describe("rule 4.2: no data or lock is lost if an adoption's write is applied a second time", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`${seconds} s later`, () => {
 				play((servers, s1) => {
@@ -121,7 +121,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: a second adoption follows a release and an adoption that both got no response", () => {
+	describe("rule 4.2: a second adoption loses no data after a release and an adoption that got no response", () => {
 		for (const seconds of LANDS_AFTER) {
 			it(`both land ${seconds} s after they were sent`, () => {
 				play((servers, s1) => {
@@ -139,7 +139,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 4.2: writes are stored, but their responses are lost", () => {
+	describe("rule 4.2: rejoins lose no data if writes are stored but their responses are lost", () => {
 		for (const lost of [1, 2, 3, 4]) {
 			it(`for ${lost} writes, starting with the final save`, () => {
 				play((servers, s1) => {
@@ -150,7 +150,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 1.1: the first session's acquire lands once more", () => {
+	describe("rule 1.1: later sessions keep their data and locks if the first acquire is applied again", () => {
 		for (const seconds of [2, 21, 23, 25.5, 27.5, 29, 30.5, 33, 60]) {
 			it(`${seconds} s after it was sent`, () => {
 				withServers({}, (servers, world) => {

@@ -6,8 +6,8 @@ import { Game, KEY, play, SETTLE_SECONDS, USER } from "../game";
 const TEXT = "Your data is being updated. Please rejoin in a minute.";
 
 export = () => {
-	describe("a tool on another server asks for the record of a player who is here", () => {
-		it("load and restoreAt do not kick the player with the message about joining another server [long]", () => {
+	describe("when a tool on another server requests an online player's record", () => {
+		it("load and restoreAt kick the player with the maintenance message [long]", () => {
 			play((lobby, world) => {
 				const tool = new Game(world).attach();
 				const first = lobby.join().player;

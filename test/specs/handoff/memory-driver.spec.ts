@@ -116,7 +116,7 @@ export = () => {
 			});
 		});
 
-		it("names map and key when it fails, and tells whether another try may help", () => {
+		it("that fails returns an error with the map, the key and whether it is retryable", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "MemoryStore", effect: "failBefore" });
 				const outage = failureOf(server.run(() => driverOf(server, { retries: 1 }).set("k", 1)));
@@ -217,8 +217,8 @@ export = () => {
 	});
 
 	describe("a map that cannot be opened", () => {
-		// prior fault: a service threw at require time in an unpublished place
-		it("makes calls fail, not the driver", () => {
+		// GetHashMap throws in an unpublished place, which must not break the game at require time.
+		it("makes a read fail at once with a permanent error, without throwing", () => {
 			simulate({}, (world) => {
 				const server = world.startServer({ isStudio: true, published: false });
 				const answer = server.run(() => driverOf(server).get("k"));

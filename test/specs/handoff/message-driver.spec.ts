@@ -15,7 +15,7 @@ function publications(world: World): number {
 // MessageDriver: messages between servers, made as dependable as hints can be.
 export = () => {
 	describe("publish and subscribe", () => {
-		it("carry a message and the time of its sending to another server", () => {
+		it("deliver a message and its send time to another server", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
 				let heard: unknown;
@@ -37,7 +37,7 @@ export = () => {
 			});
 		});
 
-		it("reach nobody after a disconnect, though the message is under way", () => {
+		it("deliver nothing after a disconnect, even if the message is in flight", () => {
 			withServer({}, (server, world) => {
 				const driver = driverOf(server);
 				let calls = 0;
@@ -103,7 +103,7 @@ export = () => {
 			});
 		});
 
-		it("do not wait for ever for a call that hangs", () => {
+		it("follow a publish that hangs for timeoutSeconds", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "Messaging", effect: "hang", count: 1 });
 				const before = world.now();
@@ -114,7 +114,7 @@ export = () => {
 			});
 		});
 
-		it("leave one subscription where an earlier attempt answers late", () => {
+		it("leave one subscription if a timed-out attempt succeeds late", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "Messaging", op: "SubscribeAsync", effect: "delay", seconds: 8, count: 1 });
 				let calls = 0;
@@ -131,7 +131,7 @@ export = () => {
 			});
 		});
 
-		it("leave no subscription where all attempts were given up and one answers late", () => {
+		it("leave no subscription if every attempt timed out and one succeeds late", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "Messaging", op: "SubscribeAsync", effect: "delay", seconds: 8 });
 				let calls = 0;

@@ -71,7 +71,7 @@ export = () => {
 
 	describe("PublishAsync that fails or hangs", () => {
 		for (const effect of ["failBefore", "hang", "throttle"] as const) {
-			it(`(${effect}) delays no try of a waiting load, and warns once`, () => {
+			it(`(${effect}) does not delay a waiting load's retries, and warns once`, () => {
 				simulate({}, (world) => {
 					const [first, second] = settledPair(world);
 					world.faults.add({ service: "Messaging", op: "PublishAsync", effect });
@@ -90,7 +90,7 @@ export = () => {
 			});
 		}
 
-		it("hands a whole party over through MemoryStore within 14 s, whenever it asks", () => {
+		it("still lets eight players change servers within 14 s, by requests through MemoryStore", () => {
 			const users = [1, 2, 3, 4, 5, 6, 7, 8];
 			for (const effect of ["failBefore", "hang"] as const) {
 				for (const offset of $range(0, 5.5, 0.5)) {

@@ -26,9 +26,9 @@ const OFF: ReadonlyArray<{ readonly why: string; readonly options: PlayOptions }
 
 // Seed "Lock handoff", When it is on.
 export = () => {
-	describe("handoff is off where", () => {
+	describe("handoff is off if", () => {
 		for (const { why, options } of OFF) {
-			it(`${why}: no presence, no message, no Presence in locks`, () => {
+			it(`${why}: the server sends no heartbeats or messages, and locks have no Presence flag`, () => {
 				playWith(options, (lobby, world) => {
 					lobby.load(KEY);
 					world.wait(30);
@@ -44,7 +44,7 @@ export = () => {
 	});
 
 	describe("handoff is on", () => {
-		it("for a plain live server, with handoff left out or true, and for a backend of the game's own", () => {
+		it("on a live server if the option is omitted or true, also with a custom backend", () => {
 			for (const driver of [{}, { handoff: true }, { backend: memoryBackend() }]) {
 				playWith({ driver }, (lobby, world) => {
 					lobby.join(7);
@@ -56,7 +56,7 @@ export = () => {
 			}
 		});
 
-		it("with an instance that is passed in, used as given, in Studio too; its JobId is the driver's", () => {
+		it("if the game passes a Handoff, even in Studio, and locks then carry its JobId", () => {
 			simulate({ seed: 1 }, (world) => {
 				// Its own driver is not the one that is looked at.
 				const lobby = new Game(world, { driver: { name: "Unused" }, server: { isStudio: true } });
@@ -112,7 +112,7 @@ export = () => {
 		});
 	});
 
-	it("and all drivers of a server use Handoff.shared", () => {
+	it("Handoff.shared returns one instance per server, and heartbeats have a 3 s period and a 10 s TTL", () => {
 		play((lobby) => {
 			const { platform, jobId } = lobby.server;
 			expect(Handoff.shared(platform, jobId)).to.equal(Handoff.shared(platform, jobId));

@@ -88,7 +88,7 @@ export = () => {
 			});
 		});
 
-		it("go on after a store that throws or hangs", () => {
+		it("resume after MemoryStore requests have failed, hung or been throttled", () => {
 			for (const effect of ["hang", "failBefore", "throttle"] as const) {
 				simulate({ seed: 1 }, (world) => {
 					const { server } = beating(world);
@@ -104,7 +104,7 @@ export = () => {
 	});
 
 	describe("isAlive", () => {
-		it("is true for 10 s after the last beat, then false, undefined where the read failed", () => {
+		it("returns true for 10 s after the last heartbeat, then false, and undefined if the read fails", () => {
 			simulate({ seed: 1 }, (world) => {
 				const one = beating(world);
 				const two = beating(world);
@@ -120,7 +120,7 @@ export = () => {
 			});
 		});
 
-		it("is always true for the server itself, without asking anybody", () => {
+		it("returns true for the server itself, without a request", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { server, handoff } = beating(world);
 				world.wait(5);

@@ -160,7 +160,7 @@ export = () => {
 	}
 
 	describe("joining while still connected to another server", () => {
-		it("fast: under 1.5 s with its latest data [long]", () => {
+		it("fast: loads the latest data within 1.5 s [long]", () => {
 			const figures = sorted(seeds(30, (seed) => staleConnection("fast", seed)));
 			below(figures[figures.size() - 1], 1.5, "stale connection");
 		});

@@ -8,7 +8,7 @@ const FAILING_LOADS = ["the check refuses the data", "a migration throws", "the 
 export = () => {
 	for (const profile of PROFILES) {
 		describe(`lost responses and failed loads, with ${profile} latency`, () => {
-			it("an acquire whose answer was lost recognizes its own token and holds the key once", () => {
+			it("an acquire that lost its response recognizes its own token on retry, and writes only once", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					servers.visit(s1, 5);
@@ -64,7 +64,7 @@ export = () => {
 		});
 
 		describe(`messages and handoff, with ${profile} latency`, () => {
-			it("five copies of a request for an earlier lock, one 10 minutes late, are answered and end nothing", () => {
+			it("repeated or late requests for an earlier lock get a reply, and do not end the current session", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const first = servers.settle(s1, 5);

@@ -51,7 +51,7 @@ function saveInFlight(servers: Servers, world: World): void {
 export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 	scenario(
 		1,
-		"a server that was paused over a takeover changes nothing, and learns that it lost the lock",
+		"a server that was frozen during a takeover writes nothing afterwards, and reports lock_lost",
 		(servers, world) => {
 			const { s1, s2 } = servers;
 			const { profile } = servers.settle(s1, 5, 4);
@@ -78,33 +78,29 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 			servers.end(s2, taker.player, 20);
 		},
 	),
-	scenario(
-		2,
-		"a save in flight that lands after a takeover finds the new token and keeps the record",
-		(servers, world) => {
-			const { s1, s2 } = servers;
-			const { profile } = servers.settle(s1, 5);
-			saveInFlight(servers, world);
-			s1.server.pause();
-			servers.midSession();
-			world.wait(2);
-			const taker = s2.arrive();
-			must(taker.profile?.data.coins === 99, "S2 has not got what was played");
-			const before = world.now();
-			s1.server.resume();
-			world.wait(10);
-			const landed = world.trace
-				.select({ service: "DataStore", key: KEY, server: s1.server })
-				.some(({ appliedAt }) => appliedAt !== undefined && appliedAt >= before);
-			must(landed, "the save has not landed");
-			must(s1.coins(KEY) === 99 && s2.holds(), "the late save has changed the record");
-			must(!profile.active, "S1 goes on with a lost lock");
-			servers.end(s2, taker.player, 99);
-		},
-	),
+	scenario(2, "a save in flight that arrives after a takeover does not change the record", (servers, world) => {
+		const { s1, s2 } = servers;
+		const { profile } = servers.settle(s1, 5);
+		saveInFlight(servers, world);
+		s1.server.pause();
+		servers.midSession();
+		world.wait(2);
+		const taker = s2.arrive();
+		must(taker.profile?.data.coins === 99, "S2 has not got what was played");
+		const before = world.now();
+		s1.server.resume();
+		world.wait(10);
+		const landed = world.trace
+			.select({ service: "DataStore", key: KEY, server: s1.server })
+			.some(({ appliedAt }) => appliedAt !== undefined && appliedAt >= before);
+		must(landed, "the save has not landed");
+		must(s1.coins(KEY) === 99 && s2.holds(), "the late save has changed the record");
+		must(!profile.active, "S1 goes on with a lost lock");
+		servers.end(s2, taker.player, 99);
+	}),
 	scenario(
 		3,
-		"five minutes of failing presence reads are no proof; a handoff by request still works",
+		"five minutes of failed heartbeat reads allow no takeover, and a release request still works",
 		(servers, world) => {
 			const { s1, s2 } = servers;
 			const { profile } = servers.settle(s1, 5);
@@ -121,7 +117,7 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 			servers.end(s2, taker.player, 6);
 		},
 	),
-	scenario(4, "a lost presence map proves nothing, also while the holder's beats fail for 20 s", (servers, world) => {
+	scenario(4, "a holder keeps its lock if all heartbeats are lost and its own fail for 20 s", (servers, world) => {
 		const { s1, s2 } = servers;
 		const { profile } = servers.settle(s1, 5);
 		servers.deafen(s1);
@@ -141,7 +137,7 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 	}),
 	scenario(
 		5,
-		"a holder that beats keeps its lock while neither its saves nor its tails can be stored, past the age of locks",
+		"a holder with a heartbeat keeps even an expired lock while its saves and log writes fail",
 		(servers, world) => {
 			const { s1, s2 } = servers;
 			servers.settle(s1, 5, 3);
@@ -157,7 +153,7 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 	),
 	scenario(
 		6,
-		"one empty read and a key that is back 0.2 s later are no proof, and the count starts over",
+		"a heartbeat that is missing for one read and returns 0.2 s later allows no takeover",
 		(servers, world) => {
 			const { s1, s2, s3 } = servers;
 			const { profile } = servers.settle(s1, 5);
@@ -188,7 +184,7 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 	),
 	scenario(
 		7,
-		"a crash right after a beat: the lock is taken 10 s after it at the earliest, within the bound, with all that was played",
+		"a crashed server's lock is taken 10 to 18 s after its last heartbeat, with its logged changes",
 		(servers, world, { profile = "fast" }) => {
 			const { s1, s2 } = servers;
 			servers.settle(s1, 5, 4);
@@ -207,7 +203,7 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 	),
 	scenario(
 		8,
-		"two servers with a proof: one takes the lock, the other's proof starts over against the winner",
+		"if two servers prove the same crash, one takes the lock and the other gets profile_locked",
 		(servers, world) => {
 			const { s1, s2, s3 } = servers;
 			servers.settle(s1, 5);

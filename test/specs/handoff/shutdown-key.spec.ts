@@ -139,7 +139,7 @@ export = () => {
 			});
 		});
 
-		it("where a load is unanswered when the server closes", () => {
+		it("if a load has no response when the server shuts down", () => {
 			play((lobby, world) => {
 				lobby.fault({ key: KEY, effect: "hang" });
 				lobby.server.join(7);
@@ -149,7 +149,7 @@ export = () => {
 			});
 		});
 
-		it("by a crash", () => {
+		it("if the server crashes", () => {
 			play((lobby, world) => {
 				awaitBeat(lobby.server);
 				lobby.server.crash();
@@ -161,7 +161,7 @@ export = () => {
 			});
 		});
 
-		it("by a shutdown after handoff was destroyed, and where MemoryStore hangs the shutdown still ends in time", () => {
+		it("if MemoryStore hangs, and the shutdown still releases its locks within 6 s", () => {
 			play((lobby, world) => {
 				lobby.join(7);
 				world.faults.add({ service: "MemoryStore", effect: "hang" });

@@ -54,7 +54,7 @@ export = () => {
 		"the player rejoins": (lobby) => lobby.join(),
 	};
 	for (const [name, cure] of pairs(cures)) {
-		it(`nobody is kicked if ${name}`, () => {
+		it(`a failed reacquire does not end the session if ${name}`, () => {
 			const ends = endsAfter((lobby, profile) => {
 				strand(lobby, profile);
 				cure(lobby, profile);
@@ -63,7 +63,7 @@ export = () => {
 		});
 	}
 
-	it("nobody is kicked for a release during reacquire", () => {
+	it("a release during reacquire does not call onSessionEnd", () => {
 		const ends = endsAfter((lobby, profile) => {
 			lobby.release(profile).unwrap();
 			lobby.start(() => profile.reacquire());

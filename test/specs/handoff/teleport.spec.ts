@@ -46,7 +46,7 @@ export = () => {
 			});
 		});
 
-		it("the player's leaving afterwards writes nothing", () => {
+		it("needs no further write when the player leaves", () => {
 			play((lobby, world) => {
 				const { player } = readyToGo(lobby);
 				// The server's first check-in.
@@ -84,7 +84,7 @@ export = () => {
 			});
 		});
 
-		it("fails without a request, and ends the session, if another server holds the lock", () => {
+		it("returns lock_lost and kicks the player, with no release request, if another server has the lock", () => {
 			play((lobby, world) => {
 				const other = new Game(world).attach();
 				const { profile } = readyToGo(lobby);
@@ -126,7 +126,7 @@ export = () => {
 			});
 		});
 
-		it("during an outage it fails, takes no updates, and leaves no lock behind", () => {
+		it("fails during an outage, keeps the profile closed, and leaves no lock behind", () => {
 			play((lobby, world) => {
 				const { profile } = readyToGo(lobby);
 				const outage = world.faults.add({ service: "DataStore", effect: "loseAnswer" });
@@ -152,7 +152,7 @@ export = () => {
 			});
 		});
 
-		it("a player who leaves while it runs is released all the same", () => {
+		it("releases the lock if the player leaves during the call", () => {
 			play((lobby, world) => {
 				const { player, profile } = readyToGo(lobby);
 				world.faults.add({ service: "DataStore", effect: "delay", seconds: 3, count: 1 });

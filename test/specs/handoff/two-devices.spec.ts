@@ -44,7 +44,7 @@ function expectOne(playing: string, what: string): void {
 
 export = () => {
 	for (const profile of PROFILES) {
-		it(`two devices of one user join two servers after a crash: one plays, mostly the one that came last (${profile}) [long]`, () => {
+		it(`if a user joins two servers after a crash, exactly one keeps the profile, usually the later (${profile}) [long]`, () => {
 			let [runs, lastPlays] = [0, 0];
 			for (const sinceBeat of [0, 1, 2]) {
 				for (let offset = 0; offset <= 15; offset++) {
@@ -61,7 +61,7 @@ export = () => {
 			must(lastPlays >= (runs * 2) / 3, `the one that came last plays in ${lastPlays} of ${runs}`);
 		});
 
-		it(`two devices of one user join two servers while the last save of a third does not land: one plays (${profile}) [long]`, () => {
+		it(`if a user joins two servers while a third's final save fails, exactly one keeps the profile (${profile}) [long]`, () => {
 			for (const outage of [12, 14]) {
 				for (let offset = 0; offset <= 15; offset += 3) {
 					const playing = devicesInPlay(profile, offset, ({ s1 }, world, player) => {

@@ -1,6 +1,6 @@
 import { Game, play } from "../game";
 
-// Prior fault class "a session ends without a reason": a request is sent only while somebody waits for the lock.
+// A release request ends the holder's session, so it is sent only while a load still wants the lock.
 export = () => {
 	it("a load sends no release request once its player has left", () => {
 		play((lobby, world) => {

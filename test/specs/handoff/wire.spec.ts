@@ -47,7 +47,7 @@ export = () => {
 			});
 		});
 
-		it("that are malformed do nothing: no error, no answer, no call of the store, no session ended", () => {
+		it("that are malformed cause no warning, reply or record access, and end no session", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				const other = new Game(world).attach();
@@ -128,7 +128,7 @@ export = () => {
 			});
 		});
 
-		it("that the server sends to itself do no harm", () => {
+		it("that a server sends to itself as a reply end no session", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				tell(lobby, lobby.server.jobId, { T: "R", D: STORE, K: KEY });
@@ -157,7 +157,7 @@ export = () => {
 		});
 	});
 
-	it("a request's lock check is retried until the store responds", () => {
+	it("the removal of a requested orphan lock is retried if it fails", () => {
 		simulate({}, (world) => {
 			const [lobby, other] = settledPair(world);
 			const lock = { JobId: lobby.server.jobId, Token: "lost", Turn: 1, Seq: 0, Time: 0 };
