@@ -33,7 +33,7 @@ function midAdoption(servers: Servers, world: World) {
 }
 
 export = () => {
-	it("reacquire for a player who has left does not take back what a load by hand has released since", () => {
+	it("reacquire returns released if the player has left and a manual load has since released the profile", () => {
 		play((first, world) => {
 			const { player, profile } = first.join();
 			const failing = outage(first);
@@ -53,8 +53,8 @@ export = () => {
 	});
 
 	for (const profile of PROFILES) {
-		describe(`seed "Same-server rejoins", in the profile ${profile}`, () => {
-			it("leave save still running: the load waits for it, wakes with it, and sees the saved record", () => {
+		describe(`rejoining the same server, with ${profile} latency`, () => {
+			it("during the final save, the load waits for it without polling, and gets the saved data", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = servers.settle(s1, 5, 1);
@@ -73,7 +73,7 @@ export = () => {
 				});
 			});
 
-			it("adoption, the save lands: the same Profile goes on with everything earned, after one attempt under a fresh token", () => {
+			it("after a failed final save, the load adopts the profile and saves it in one write with a new token", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = leftWithFailedSave(servers, world);
@@ -95,7 +95,7 @@ export = () => {
 				});
 			});
 
-			it("adoption, the lock is gone: the profile is closed as lost, and the record is loaded the ordinary way", () => {
+			it("if an adoption finds the lock gone, the old profile gets lock_lost and the record is loaded anew", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = leftWithFailedSave(servers, world);
@@ -117,7 +117,7 @@ export = () => {
 				});
 			});
 
-			it("adoption, the save fails: the player plays on, a warning is given, and saves are tried until one lands", () => {
+			it("if an adoption's write fails, the profile opens with a warning, and the save is retried", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = leftWithFailedSave(servers, world);
@@ -141,7 +141,7 @@ export = () => {
 				});
 			});
 
-			it("a release whose answer was lost is recognized: the lock is taken back, and the same Profile goes on", () => {
+			it("after a release whose response was lost, the load relocks the record and reuses the profile", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = servers.settle(s1, 5, 1);
@@ -161,7 +161,7 @@ export = () => {
 				});
 			});
 
-			it("rule 4.2: a lost release after which others wrote is not taken back: their record is loaded", () => {
+			it("rule 4.2: if another server wrote after an unconfirmed release, the load gets that server's data", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const before = servers.settle(s1, 5, 1);
@@ -186,8 +186,8 @@ export = () => {
 		});
 	}
 
-	describe("rule 4.1: a back-off pause is neither running nor waiting", () => {
-		it("a rejoin cuts it short", () => {
+	describe("rule 4.1: while a failed save is being retried", () => {
+		it("a rejoin skips the retry delay and adopts the profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const before = servers.settle(s1, 5, 1);
@@ -202,7 +202,7 @@ export = () => {
 			});
 		});
 
-		it("a handoff request cuts it short", () => {
+		it("a release request skips the retry delay", () => {
 			for (const profile of PROFILES) {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
@@ -218,7 +218,7 @@ export = () => {
 			}
 		});
 
-		it("a retry that is at the store is running: a rejoin waits for it, and loads what it has stored", () => {
+		it("a rejoin waits for a retry in flight, and then loads the saved data", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const before = leftWithFailedSave(servers, world);
@@ -232,7 +232,7 @@ export = () => {
 			});
 		});
 
-		it("a release that hangs at the store is overtaken for a rejoin, and does not end the new session when it lands", () => {
+		it("a rejoin waits under 6 s for a hanging release, whose late write does not end the new session", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				leftWithFailedSave(servers, world);
@@ -248,7 +248,7 @@ export = () => {
 			});
 		});
 
-		it("a release asked for right when a failure is heard of starts at once, not a slow pause later", () => {
+		it("a release right after save() returns an error starts without the retry delay", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const { profile } = servers.settle(s1, 5, 1);
@@ -268,8 +268,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.2: an adoption accepts what any of the attempts before it may have left", () => {
-		it("adopted twice without an answer: the first session's lock, still on the record, is taken over", () => {
+	describe("rule 4.2: an adoption handles any result of earlier unconfirmed writes", () => {
+		it("after two adoptions whose writes failed, a save takes over the first session's lock", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const before = leftWithFailedSave(servers, world);
@@ -289,7 +289,7 @@ export = () => {
 			});
 		});
 
-		it("data put back to what was stored before an unanswered save are stored by the adoption", () => {
+		it("it saves data that the game reverted after a save whose response was lost", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const { profile, player } = servers.settle(s1, 5, 0);
@@ -311,8 +311,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.2: nobody has the profile in hand before the attempt has ended", () => {
-		it("the player who is back leaves during the attempt, and comes once more: the last one has an active profile", () => {
+	describe("rule 4.2: a profile stays closed until its adoption attempt ends", () => {
+		it("a player who leaves during the attempt and rejoins gets an active profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const { before, second } = midAdoption(servers, world);
@@ -329,7 +329,7 @@ export = () => {
 			});
 		});
 
-		it("a newer instance of the same user joins during the attempt: it gets the profile, active", () => {
+		it("a newer Player instance that joins during the attempt gets an active profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const { second } = midAdoption(servers, world);
@@ -343,7 +343,7 @@ export = () => {
 			});
 		});
 
-		it("an old reference trades nothing during the attempt; a release by it is waited for, and the join loads anew", () => {
+		it("a trade during the attempt returns released, and a release makes the join wait and load anew", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const other = s1.join(USER + 1);
@@ -365,7 +365,7 @@ export = () => {
 			});
 		});
 
-		it("reacquire during the attempt answers once it is over, as it ended", () => {
+		it("reacquire during the attempt waits for it and returns its result", () => {
 			for (const isLost of [false, true]) {
 				withServers({}, (servers, world) => {
 					const { s1 } = servers;
@@ -387,7 +387,7 @@ export = () => {
 			}
 		});
 
-		it("a request for the fresh lock that comes during the attempt is acted for afterwards: the session ends, with its kick", () => {
+		it("a release request during the attempt is handled afterwards, and kicks the player", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = leftWithFailedSave(servers, world);
@@ -405,7 +405,7 @@ export = () => {
 			});
 		});
 
-		it("a manual load right after a release that failed makes its attempt and gets the profile", () => {
+		it("a manual load right after a failed release saves and reopens the same profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const profile = s1.load(KEY);
@@ -427,8 +427,8 @@ export = () => {
 		});
 	});
 
-	describe("one deadline for the whole join", () => {
-		it("an adoption whose attempt is never answered: the player plays on at the deadline, and is saved once the store is back", () => {
+	describe("the join's deadline also applies to an adoption", () => {
+		it("if its write hangs, the profile opens after 15 s, and is saved once the DataStore recovers", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				leftWithFailedSave(servers, world);
@@ -447,8 +447,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.5: an adopted profile is that of whoever asked for it", () => {
-		it("a manual load that goes on with a departed player's profile: a request is told and ends nothing", () => {
+	describe("rule 4.5: an adopted profile belongs to the load that adopted it", () => {
+		it("after a manual load, a release request fires onReleaseRequested and does not end the session", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const profile = leftWithFailedSave(servers, world).profile;
@@ -465,8 +465,8 @@ export = () => {
 		});
 	});
 
-	describe("messages hold up no rejoin", () => {
-		it("a hanging MessagingService: a rejoin by adoption takes no longer, with requests waiting", () => {
+	describe("MessagingService does not delay a rejoin", () => {
+		it("an adoption completes at once while a release request is pending and PublishAsync hangs", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = leftWithFailedSave(servers, world);
@@ -482,8 +482,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.2: an old request cannot reach the new session", () => {
-		it("it names the old token while the adoption has not landed: answered, nothing ends, and the profile is saved", () => {
+	describe("rule 4.2: a release request with the old token does not end an adopted session", () => {
+		it("it gets a reply while the adoption is unsaved, and kicks nobody before or after the save", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = leftWithFailedSave(servers, world);
@@ -508,8 +508,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.6: a release that the store refuses for good", () => {
-		it("ends without the data, loudly, and within the next server's wait", () => {
+	describe("rule 4.6: a release whose data the DataStore rejects permanently", () => {
+		it("unlocks without the data and warns, before the next server's load times out", () => {
 			withServers({}, (servers) => {
 				const { s1, s2 } = servers;
 				const before = servers.settle(s1, 5, 1);
@@ -532,7 +532,7 @@ export = () => {
 	});
 
 	for (const effect of ["failBefore", "landLate"] as const) {
-		it(`rule 4.3: a failed load's give-back leaves the stamp of a later session (${effect})`, () => {
+		it(`rule 4.3: a failed load's late unlock does not stop a later session's reacquire (${effect})`, () => {
 			play((host, world) => {
 				const failing = host.fault({ key: KEY, effect, seconds: 70 });
 				must(!host.tryLoad().success, "the load has worked");

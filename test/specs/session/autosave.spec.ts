@@ -40,7 +40,7 @@ function earnAll(lobby: Game, profiles: ReadonlyArray<Profile<Coins>>): void {
 }
 
 export = () => {
-	describe("Autosave: every autosaveSeconds per dirty profile; prior fault: autosave hit every profile in the same second", () => {
+	describe("autosave writes changed profiles every autosaveSeconds, spread over that period", () => {
 		// 22.9 s is what makes phases that count from the join fall together.
 		for (const spacing of [0, 1, 22.918]) {
 			it(`spreads ${COUNT} profiles, loaded ${spacing} s apart, over the period [long]`, () => {
@@ -61,7 +61,7 @@ export = () => {
 			});
 		}
 
-		it("a profile that keeps changing is saved once a period, at its own moment of it", () => {
+		it("saves a profile that keeps changing once per period, at regular intervals", () => {
 			playWith({ ...UNLOGGED, profile: "live" }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.server.spawn(() => {
@@ -77,7 +77,7 @@ export = () => {
 			});
 		});
 
-		it("option autosaveSeconds", () => {
+		it("saves every 10 s if autosaveSeconds is 10", () => {
 			playWith({ attach: false, driver: { autosaveSeconds: 10 } }, (lobby, world) => {
 				const profile = lobby.load();
 				for (let i = 0; i < 10; i++) {
@@ -89,7 +89,7 @@ export = () => {
 			});
 		});
 
-		it("runs on a server where somebody is always loading", () => {
+		it("runs even while other profiles are loading continuously", () => {
 			playWith({ attach: false, driver: { autosaveSeconds: 10 } }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.earn(profile, 1).unwrap();
@@ -101,7 +101,7 @@ export = () => {
 			});
 		});
 
-		it("a server that froze keeps its profiles spread", () => {
+		it("keeps saves spread out after a server freeze", () => {
 			playWith(UNLOGGED, (lobby, world) => {
 				const profiles = loadMany(world, lobby, COUNT);
 				earnAll(lobby, profiles);
@@ -119,7 +119,7 @@ export = () => {
 		});
 	});
 
-	describe("Autosave: a clean profile is not written except to refresh its lock's time, by two thirds of the TTL", () => {
+	describe("autosave writes an unchanged profile only to renew its lock, within two thirds of the TTL", () => {
 		for (const how of ["never changed", "changed and saved", "given the same data"] as const) {
 			it(`${how}: nothing is written for 60 s, one refresh by 120 s, then one every 120 s`, () => {
 				playWith(UNLOGGED, (lobby, world) => {
@@ -147,7 +147,7 @@ export = () => {
 			});
 		}
 
-		it("locks that were taken in one second are not renewed in one second, and none goes stale", () => {
+		it("locks that were taken together are renewed at different times, and none expires", () => {
 			playWith(UNLOGGED, (lobby, world) => {
 				const profiles = loadMany(world, lobby, COUNT);
 				const since = world.now() + 1;
@@ -165,7 +165,7 @@ export = () => {
 			});
 		});
 
-		it("a refresh that takes long is sent once", () => {
+		it("a slow renewal is sent only once", () => {
 			playWith(UNLOGGED, (lobby, world) => {
 				lobby.load();
 				lobby.fault({ key: KEY, effect: "delay", stage: "respond", seconds: 6 });
@@ -174,7 +174,7 @@ export = () => {
 			});
 		});
 
-		it("an autosave that is due while a save of the same data is under way writes nothing more", () => {
+		it("an autosave writes nothing if a save of the same data is in flight", () => {
 			playWith({ attach: false, driver: { autosaveSeconds: 1 } }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.fault({ key: KEY, effect: "delay", stage: "respond", seconds: 4 });
@@ -185,7 +185,7 @@ export = () => {
 			});
 		});
 
-		it("a refresh that fails is tried until it lands, without touching the data", () => {
+		it("a renewal whose responses are lost is retried, and the session continues without a warning", () => {
 			playWith(UNLOGGED, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.fault({ key: KEY, effect: "loseAnswer", count: 3 });
@@ -201,9 +201,9 @@ export = () => {
 		});
 	});
 
-	describe("Autosave; prior fault: one profile's failing autosave stopped the others'", () => {
+	describe("one profile's failing autosave does not affect other profiles", () => {
 		for (const effect of ["failBefore", "hang", "loseAnswer"] as const) {
-			it(`one that is stuck (${effect}) does not hold up the others, and recovers`, () => {
+			it(`the others are saved on time, and it is saved once the fault ends (${effect})`, () => {
 				playWith(UNLOGGED, (lobby, world) => {
 					const profiles = loadMany(world, lobby, 10);
 					const fault = lobby.fault({ key: "k1", effect });
@@ -220,7 +220,7 @@ export = () => {
 			});
 		}
 
-		it("renewals that fail do not use up the turns of the others", () => {
+		it("failing lock renewals do not delay the renewals of other locks", () => {
 			playWith(UNLOGGED, (lobby, world) => {
 				loadMany(world, lobby, 10);
 				for (let i = 1; i <= 5; i++) lobby.fault({ key: `k${i}`, effect: "failBefore" });

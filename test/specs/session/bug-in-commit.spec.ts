@@ -5,7 +5,7 @@ import { BUG, plantBug } from "./bug";
 export = () => {
 	for (const kind of ["trade", "transaction", "guild", "send"] as const) {
 		for (const good of [0, 1]) {
-			it(`a broken invariant in write ${good + 1} of a ${kind} ends one session, and leaves one pet`, () => {
+			it(`a broken invariant in write ${good + 1} of a ${kind} ends one session, and the commit stays atomic`, () => {
 				playPets((shop, other, world) => {
 					plantBug(shop, BOB, good);
 					const answer = shop.answer(shop.begin(kind));

@@ -30,7 +30,7 @@ export = () => {
 		});
 	});
 
-	it("that of a lockless profile warns once, and closes it without a write", () => {
+	it("an impossible change of state in a lockless profile warns once, and closes it without a write", () => {
 		playPets((shop, _, world) => {
 			world.expectThreadErrors.push(BUG, "an invariant is broken");
 			const guild = shop.guild();

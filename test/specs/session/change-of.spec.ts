@@ -17,7 +17,7 @@ const play = (body: (change: (part: Partial<Data>) => void, profile: Profile<Dat
 
 export = () => {
 	describe("profile.onChangeOf", () => {
-		it("tells the new and the old value of the part that is picked, and nothing of others", () => {
+		it("fires only when the selected value changes, with the new and the old value", () => {
 			play((change, profile) => {
 				const heard = new Array<string>();
 				profile.onChangeOf(
@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("ends when the function is called that it returned", () => {
+		it("stops firing once the returned function is called", () => {
 			play((change, profile) => {
 				let calls = 0;
 				const stop = profile.onChangeOf(
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("throws where it does not get two functions", () => {
+		it("throws unless it is given two functions", () => {
 			play((_, profile) => thrownBy(() => profile.onChangeOf("coins" as never, () => {}), "two functions"));
 		});
 	});

@@ -22,7 +22,7 @@ function withLobby(body: (lobby: Game<Data>) => void): void {
 
 export = () => {
 	for (const isHere of [true, false]) {
-		it(`a message stays writable for its sender, and for each run of its function; player ${isHere ? "here" : "away"}`, () => {
+		it(`a message's payload is copied, so sender and handler can both modify it; player ${isHere ? "here" : "away"}`, () => {
 			withLobby((lobby) => {
 				const gift = lobby.driver.message<Pet>(
 					"gift",
@@ -75,7 +75,7 @@ export = () => {
 				),
 	};
 	for (const [name, prepare] of pairs(slips)) {
-		it(`new data beside an untouched draft are ignored, with one warning: ${name}`, () => {
+		it(`returning new data instead of changing the draft has no effect, and warns once: ${name}`, () => {
 			withLobby((lobby) => {
 				const slip = prepare(lobby);
 				const [ann, bob] = [lobby.attach().join().profile, lobby.join(8).profile];
@@ -86,7 +86,7 @@ export = () => {
 		});
 	}
 
-	it("tables that are returned by accident, or beside a change, bring no warning", () => {
+	it("returning the draft, one of its fields, or a copy of a changed draft does not warn", () => {
 		withLobby((lobby) => {
 			const profile = lobby.load();
 			lobby.run(() => {

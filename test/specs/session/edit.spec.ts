@@ -38,7 +38,7 @@ const swap = (a: Draft<Data>, b: Draft<Data>) => a.pets.push(b.pets.pop()!);
 
 export = () => {
 	describe("profile.edit", () => {
-		it("fires once for a change and not without one, ignores what is returned, and makes the patch of update", () => {
+		it("fires onChanged only for a change, ignores the return value, and produces a minimal patch", () => {
 			withPlayers((ann) => {
 				const before = ann.data;
 				let changes = 0;
@@ -51,7 +51,7 @@ export = () => {
 			});
 		});
 
-		it("a throw, a yield, an update that ignores the draft, or refused data change nothing", () => {
+		it("changes nothing if its function throws, yields, bypasses the draft or produces invalid data", () => {
 			withPlayers((ann, _, { server }) => {
 				const before = ann.data;
 				const attempt = (extra: (data: Draft<Data>) => unknown) =>
@@ -79,7 +79,7 @@ export = () => {
 			});
 		});
 
-		it("a kept draft, and tables and buffers of the game, stay writable and cannot change the profile", () => {
+		it("changing the draft or an inserted table or buffer after the edit does not change the profile", () => {
 			withPlayers((ann) => {
 				const [pet, inner, bytes] = [{ name: "Rex", level: 1 }, [1], buffer.create(1)];
 				let kept!: Draft<Data>;
@@ -131,7 +131,7 @@ export = () => {
 			});
 		});
 
-		it("a live server warns once when edits take over 2 % of its time, and names the line that takes most", () => {
+		it("a live server warns once if edits take over 2 % of its time, and names the most expensive line", () => {
 			playWith<Data>({ attach: false }, (lobby, world) => {
 				let spent = 0;
 				const real = lobby.server.platform;
@@ -189,7 +189,7 @@ export = () => {
 		});
 
 		for (const kind of ["profile", "lockless profile"]) {
-			it(`Data of a ${kind} is nil, and one warning points to the line, to data and to edit`, () => {
+			it(`reading Data of a ${kind} returns nil, and warns once at the caller to use data and edit`, () => {
 				withPlayers((ann, _, { driver, server }) => {
 					const profile = (kind === "profile" ? ann : driver.lockless("bank").unwrap()) as { Data?: Data };
 					expect(profile.Data).to.equal(undefined);
@@ -244,7 +244,7 @@ export = () => {
 			});
 		});
 
-		it("serves messages and receipts, where false cancels nothing", () => {
+		it("works for messages and receipts, and returning false does not cancel a message", () => {
 			playWith<Data>({ attach: false, driver: { defaults } }, (lobby) => {
 				const gift = lobby.driver.message(
 					"gift",
@@ -286,7 +286,7 @@ export = () => {
 			});
 		});
 
-		it("refused data abort, and a write that an outer edit would undo throws", () => {
+		it("aborts on invalid data, and throws if it is nested in a ctx.edit of the same profile", () => {
 			withPlayers((ann) => {
 				const before = ann.data;
 				const cyclic = transaction([ann], (ctx) => {

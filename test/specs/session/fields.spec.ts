@@ -36,7 +36,7 @@ true satisfies Equal<NumberFieldOf<Data>, "coins">;
 true satisfies Equal<NumberFieldOf<Record<string, number>>, string>;
 
 export = () => {
-	it("increment and set change one field at once, share the rest, and survive a crash", () => {
+	it("increment and set change one field immediately, copy no other table, and survive a crash", () => {
 		playWith<Data>({ driver: { defaults } }, (lobby, world) => {
 			const other = new Game<Data>(world, { driver: { defaults } }).attach();
 			world.wait(SETTLE_SECONDS);
@@ -82,7 +82,7 @@ export = () => {
 		});
 	});
 
-	it("an increment's data are frozen, and a sum that is not finite is refused", () => {
+	it("increment returns frozen data, and rejects a sum that is not finite", () => {
 		playWith<Data>({ driver: { defaults } }, (lobby) => {
 			const { profile } = lobby.join();
 			lobby.run(() => {
@@ -107,7 +107,7 @@ export = () => {
 		});
 	});
 
-	it("set copies a table, and keeps what is unchanged in it", () => {
+	it("set copies its table, but reuses the profile's unchanged subtables", () => {
 		withBoth((profile) => {
 			const [first] = profile.data!.pets;
 			const pets = [{ level: 1 }, { level: 2 }];
@@ -118,7 +118,7 @@ export = () => {
 		});
 	});
 
-	it("they take effect during a trade, obey check, and answer released afterwards", () => {
+	it("increment applies during a trade and obeys check, and set returns released after a release", () => {
 		const check = (data: unknown): data is Data => (data as Data).coins >= 0;
 		playWith<Data>({ driver: { defaults, check } }, (lobby, world) => {
 			const [ann, bob] = [lobby.join(1).profile, lobby.join(2).profile];
@@ -139,7 +139,7 @@ export = () => {
 		});
 	});
 
-	it("the increments of all servers count on a lockless key, also before a fetch", () => {
+	it("increments of a lockless key from several servers add up, even before a fetch", () => {
 		playWith<Data>({ driver: { defaults } }, (lobby, world) => {
 			for (const each of [lobby, new Game<Data>(world, { driver: { defaults } })]) {
 				const bank = each.run(() => each.driver.lockless("Bank")).unwrap();
@@ -155,7 +155,7 @@ export = () => {
 		});
 	});
 
-	it("a field whose default is false takes a value, and false again", () => {
+	it("a field that defaults to false can be set to a string and back to false", () => {
 		playWith<{ hat: string | false }>({ driver: { defaults: { hat: false } } }, (lobby) => {
 			const { profile } = lobby.join();
 			same(lobby.run(() => profile.set("hat", "Crown")).unwrap().hat, "Crown", "the hat");
@@ -163,7 +163,7 @@ export = () => {
 		});
 	});
 
-	it("data without defaults are a map: a new key counts from 0, and nil removes one", () => {
+	it("with empty defaults, any field is allowed: increment starts at 0, and setting nil removes it", () => {
 		playWith<Record<string, number>>({ driver: { defaults: {} } }, (lobby) => {
 			const { profile } = lobby.join();
 			lobby.run(() => {

@@ -9,7 +9,7 @@ const WRITES = { op: "UpdateAsync", key: KEY } as const;
 export = () => {
 	for (const profile of PROFILES) {
 		describe(`writes that hang (${profile})`, () => {
-			it("the server closes, and the save and the release after it hang: nothing is lost", () => {
+			it("a shutdown saves and unlocks even if a save and the following release hang", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					servers.settle(s1, 5, 4);
@@ -22,7 +22,7 @@ export = () => {
 				});
 			});
 
-			it("a player is to be teleported, and two releases hang: it is known within 20 s that the player may go", () => {
+			it("releaseForTeleport succeeds within 20 s if its first two attempts hang", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const { player } = servers.settle(s1, 5, 4);
@@ -34,7 +34,7 @@ export = () => {
 				});
 			});
 
-			it("the first write of a join hangs: the player plays within 10 s", () => {
+			it("a join succeeds within 10 s if its first write hangs", () => {
 				withServers({ profile }, ({ s1 }) => {
 					s1.fault({ ...WRITES, effect: "hang", count: 1 });
 					const { cause, seconds } = s1.arrive();
@@ -45,7 +45,7 @@ export = () => {
 		});
 	}
 
-	it("every write takes 6 s, and the game saves all the time: it hears that its saves are stored", () => {
+	it("saves requested every second keep succeeding when each write takes 6 s", () => {
 		playWith({ attach: false }, (host, world) => {
 			const profile = host.load();
 			host.fault({ ...WRITES, effect: "delay", seconds: 6 });
@@ -61,7 +61,7 @@ export = () => {
 		});
 	});
 
-	it("a flush of a guild hangs: nobody is told that another server's transaction was in the way", () => {
+	it("a hanging flush returns a roblox error that says it may have taken effect", () => {
 		inHall((hall, guild) => {
 			hall.give(guild, "coin").unwrap();
 			breakFlushes(hall.world, { effect: "hang" });
@@ -71,7 +71,7 @@ export = () => {
 		});
 	});
 
-	it("a player joins while restoreAt works on the same record on the same server: the player plays", () => {
+	it("a join and a restoreAt of the same record on one server both succeed", () => {
 		play((host, world) => {
 			const { player, profile } = host.join();
 			host.set(profile, 5);
@@ -88,7 +88,7 @@ export = () => {
 		});
 	});
 
-	it("a release fails, the key is loaded again, and the game takes the profile back on that answer: both have it", () => {
+	it("if a load adopts a profile whose release is failing, a reacquire after that release also succeeds", () => {
 		playWith({ attach: false }, (host, world) => {
 			const profile = host.load();
 			host.set(profile, 5);

@@ -6,8 +6,8 @@ import { Game, KEY, lockedRecord, play, playWith, STORE } from "../game";
 const update = { op: "UpdateAsync", key: KEY } as const;
 
 export = () => {
-	describe("one more thing happens while a write fails", () => {
-		it("a game releases again at once when a rejoin calls its release off: the player keeps a profile that is saved", () => {
+	describe("overlapping failures and session events", () => {
+		it("a rejoining player can save even if the game retries the release that the rejoin cancelled", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
@@ -28,7 +28,7 @@ export = () => {
 			});
 		});
 
-		it("two writes in a row hang at the shutdown: the data are stored", () => {
+		it("a shutdown saves the data even if two writes in a row hang", () => {
 			play((lobby) => {
 				const { profile } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -38,7 +38,7 @@ export = () => {
 			});
 		});
 
-		it("the store refuses the data for good: the loss is told once, and a second release does not say that all is well", () => {
+		it("permanently rejected data causes one warning, and a second release also returns an error", () => {
 			for (const twice of [false, true]) {
 				play((lobby, world) => {
 					const { profile } = lobby.join(7);
@@ -54,7 +54,7 @@ export = () => {
 			}
 		});
 
-		it("a trade leaves a profile to its next load on a driver that is not attached: the next load finishes it", () => {
+		it("the next load finishes a trade whose settle failed, even if the driver is not attached", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const a = lobby.load("a");
 				const b = lobby.load("b");
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("lockless updates are queued beside a transaction at the shutdown: they are stored", () => {
+		it("a shutdown saves lockless updates that are queued behind a failing transaction", () => {
 			playWith({}, (lobby, world) => {
 				const guild = lobby.run(() => lobby.driver.lockless("guild").unwrap());
 				lobby.run(() => guild.update((d) => ({ coins: d.coins + 1 })));
@@ -89,7 +89,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction of one profile is stored, and its server closes before it knows: it does not say that nothing changed", () => {
+		it("a stored but unconfirmed single-profile transaction is not reported as aborted at shutdown", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				lobby.fault({ ...update, effect: "hang", lands: true, count: 1 });
@@ -103,7 +103,7 @@ export = () => {
 			});
 		});
 
-		it("a live server can no longer beat, and a write of its transaction got no answer: nobody takes its lock [long]", () => {
+		it("a running server keeps its lock if its heartbeats fail and a transaction's response is lost [long]", () => {
 			for (let offset = 1; offset < 8; offset += 0.5) {
 				play((lobby, world) => {
 					const other = new Game(world).attach();
@@ -123,7 +123,7 @@ export = () => {
 			}
 		});
 
-		it("a lockless profile is still being closed: it does not take the lock of a session that this server opens", () => {
+		it("a lockless profile that is still closing does not remove this server's new session lock", () => {
 			play((lobby, world) => {
 				const first = lobby.run(() => lobby.driver.lockless("guild").unwrap());
 				lobby.run(() => first.update((d) => ({ coins: d.coins + 1 })));
@@ -140,7 +140,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction reads a profile that goes on after a release without an answer: the profile is not lost", () => {
+		it("a transaction that reads a profile adopted after an unconfirmed release succeeds and keeps it open", () => {
 			play((lobby, world) => {
 				const friend = lobby.join(8).profile;
 				const { player } = lobby.join(7);
@@ -159,7 +159,7 @@ export = () => {
 			});
 		});
 
-		it("the first write of a join hangs: the player gets in", () => {
+		it("a join succeeds if its first write hangs", () => {
 			play((lobby) => {
 				lobby.fault({ ...update, effect: "hang", count: 1 });
 				const arrival = lobby.arrive(7);
@@ -167,7 +167,7 @@ export = () => {
 			});
 		});
 
-		it("the game cancels the thread of a load that is taking the lock: the lock does not stay for good", () => {
+		it("cancelling a load's thread while it acquires the lock leaves no orphan lock", () => {
 			play((lobby, world) => {
 				world.wait(20);
 				const { task: lib } = lobby.server.platform;
@@ -193,7 +193,7 @@ export = () => {
 			});
 		});
 
-		it("two writes hang after a player has left: the next server lets the player in with the latest data", () => {
+		it("the next server loads the latest data even if two attempts at the final save hang", () => {
 			play((lobby, world) => {
 				const { profile, player } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -206,7 +206,7 @@ export = () => {
 			});
 		});
 
-		it("the game takes the profile back in onSaved of its last save: profile, lock and driver agree", () => {
+		it("reacquire in the final save's onSaved leaves the profile, its lock and driver.get consistent", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -225,7 +225,7 @@ export = () => {
 			});
 		});
 
-		it("a server closes while a transaction hangs, and the transaction is called off: earlier changes are stored", () => {
+		it("a shutdown aborts a hanging transaction, and saves the changes made before it", () => {
 			play((lobby, world) => {
 				const a = lobby.join(7).profile;
 				const b = lobby.join(8).profile;
@@ -244,7 +244,7 @@ export = () => {
 			});
 		});
 
-		it("the game takes a profile back in PlayerRemoving: the lock is given up, since the player has left", () => {
+		it("reacquire in PlayerRemoving does not keep the lock of the departed player", () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join();
 				lobby.server.platform.players.PlayerRemoving.Connect(() => {
@@ -257,7 +257,7 @@ export = () => {
 			});
 		});
 
-		it("a session is lost: whoever hears of it can load the key at once", () => {
+		it("a load in onLockLost returns profile_locked, since the old session is already closed", () => {
 			play((lobby, world) => {
 				const profile = lobby.load();
 				let answer: string | undefined;

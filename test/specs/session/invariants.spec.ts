@@ -44,12 +44,12 @@ export = () => {
 		});
 	});
 
-	it("it fails a spec or a search that does not expect it", () => {
+	it("a broken invariant fails a simulation that does not expect it", () => {
 		const [isOk, problem] = pcall(() => simulate({}, playBug));
 		expect(!isOk && tostring(problem).find(BUG, 1, true)[0] !== undefined).to.equal(true);
 	});
 
-	it("no key's name makes a failed save count as one", () => {
+	it("a failed save is retried even if its key contains the text of an invariant error", () => {
 		simulate({}, (world) => {
 			const host = new Game(world);
 			const profile = host.load("an invariant is broken");
@@ -60,7 +60,7 @@ export = () => {
 		});
 	});
 
-	it("a write may leave a broken rule in a record, but not bring one in", () => {
+	it("checkWrite rejects a write that breaks an invariant, unless the record already broke it", () => {
 		const good: StoredRecord = { Data: {}, Lock: lock({ Turn: 3, Seq: 4 }), Meta: { Turn: 3, Migrations: [] } };
 		const bad = [withTwoCommits(good), { ...good, Lock: { ...good.Lock!, Seq: 3 } }];
 		for (const record of [...bad, { ...good, Lock: { ...good.Lock!, Token: "new", JobId: "other" } }]) {
@@ -69,7 +69,7 @@ export = () => {
 		}
 	});
 
-	it("a worker goes on after a throw", () => {
+	it("a worker warns and continues after its function throws", () => {
 		simulate({}, (world) => {
 			world.expectThreadErrors.push(BUG);
 			const server = world.startServer();
@@ -81,7 +81,7 @@ export = () => {
 		});
 	});
 
-	it("so do the saves of a drop-in's profile", () => {
+	it("a drop-in profile's save is retried after it throws", () => {
 		simulate({}, (world) => {
 			world.expectThreadErrors.push(BUG, "once");
 			const server = world.startServer();

@@ -53,7 +53,7 @@ function finish(live: LiveData<Coins>, coins: number): void {
 }
 
 export = () => {
-	it("a change is stable at once without a commit, and a frame later beside one", () => {
+	it("a change is stable at once, or a frame later if another profile is in a commit", () => {
 		alone(({ all: [a, b], begin, after }) => {
 			earn(b);
 			expect(after(0)).to.equal("0/0 1/1 0/0");
@@ -64,7 +64,7 @@ export = () => {
 		});
 	});
 
-	it("batches and commits keep their order", () => {
+	it("batches of edits and commits become stable in the order in which they were made", () => {
 		alone(({ all: [a, b, c], begin, after }) => {
 			begin(a);
 			earn(b, a);
@@ -79,7 +79,7 @@ export = () => {
 		});
 	});
 
-	it("after 5 s only the participant's own changes wait, and only the last of them is kept", () => {
+	it("after 5 s, a commit delays only its own participant's changes", () => {
 		alone(({ all: [a, b], begin, after, heard }) => {
 			begin(a);
 			earn(a, b);
@@ -92,7 +92,7 @@ export = () => {
 		});
 	});
 
-	it("an undo before the commit's turn drops the edits on top, and keeps those before and after", () => {
+	it("undoing a queued commit drops the edits based on it, and keeps earlier and later ones", () => {
 		alone(({ all: [a, b], begin, after, heard }) => {
 			begin(a);
 			earn(a, b);

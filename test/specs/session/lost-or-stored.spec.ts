@@ -58,7 +58,7 @@ export = () => {
 		[50, false],
 		[0, true],
 	] as const) {
-		it(`a cut-off server warns last of ${coins} lost coins, if there are any, whose player ${leaves ? "has left" : "stays"}`, () => {
+		it(`a partitioned server warns of session_lost only for unsaved changes: ${coins} coins, player ${leaves ? "has left" : "stays"}`, () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join();
 				const elsewhere = new Game(world).attach();
@@ -76,7 +76,7 @@ export = () => {
 		});
 	}
 
-	it("a logged release that a server makes after it was taken for dead hides no loss", () => {
+	it("session_lost is reported if a frozen server logs its release only after its lock was taken", () => {
 		play((lobby, world) => {
 			const { profile } = lobby.join();
 			const elsewhere = new Game(world).attach();
@@ -117,17 +117,17 @@ export = () => {
 		return warnings;
 	}
 
-	it("no loss is told of a player who has hopped by a logged release, and is back before the release is answered", () => {
+	it("session_lost is not reported if a player changes servers by a logged release and then returns", () => {
 		const trouble = (lobby: Game, till: number) => lobby.fault({ effect: "failBefore", key: KEY, until: till });
 		same(warningsAfterHop(50, trouble, true), 0, "warnings");
 	});
 
-	it("no loss is told of a release without an answer whose data the next server's record shows", () => {
+	it("session_lost is not reported if a release lost its response but the record has its data", () => {
 		const trouble = (lobby: Game) => lobby.fault({ effect: "loseAnswer", key: KEY, count: 1 });
 		same(warningsAfterHop(50, trouble), 0, "warnings");
 	});
 
-	it("a loss is told if a release from before a rejoin lands after the second leave, so that the logged release counts no more", () => {
+	it("session_lost is reported if a late release from before a rejoin invalidates the logged release", () => {
 		play((lobby, world) => {
 			const elsewhere = new Game(world).attach();
 			const { player } = lobby.join();
@@ -145,7 +145,7 @@ export = () => {
 		});
 	});
 
-	it("a loss is told if the logged release has never reached MemoryStore", () => {
+	it("session_lost is reported if neither the release nor its log entry was stored", () => {
 		const trouble = (lobby: Game, till: number) => {
 			lobby.fault({ effect: "failBefore", key: KEY, until: till });
 			lobby.fault({ effect: "failBefore", store: "CKTails", until: till });
@@ -154,14 +154,14 @@ export = () => {
 		same(warningsAfterHop(0, trouble), 1, "warnings");
 	});
 
-	it("the single write of a transaction that landed unanswered: the changes are called stored", () => {
+	it("lock_lost reports changes as stored if a single-profile commit was stored without a response", () => {
 		const heard = heardAfter(50, (profile) =>
 			transaction([profile], (ctx) => ctx.set(profile, { ...ctx.get(profile), coins: 50 })),
 		);
 		expect(heard).to.equal("stored");
 	});
 
-	it("a trade that has written one side, whose closing server stands still before the other: that side is called stored", () => {
+	it("lock_lost reports changes as stored for a trade's settled side if the server freezes in shutdown", () => {
 		let heard: LostChanges | undefined;
 		play((lobby: Game, world: World) => {
 			const { profile, other, elsewhere } = twoServers(lobby, (changes) => (heard = changes));
@@ -185,7 +185,7 @@ export = () => {
 	});
 
 	for (const kind of ["save", "release"] as const) {
-		it(`a ${kind} that the store made, and ran again once others had the record: it may be stored`, () => {
+		it(`a ${kind} reports changes as unsure if it may have been stored before a rerun found another lock`, () => {
 			simulate({ seed: 1 }, (world) => {
 				const server = world.startServer();
 				// The engine misses its own commit: the transform's last run finds what others wrote since.
@@ -224,12 +224,12 @@ export = () => {
 		});
 	}
 
-	it("the prepare of a trade that landed unanswered, with changes from before it: they are called unknown", () => {
+	it("lock_lost reports earlier changes as unsure if a trade's prepare was stored without a response", () => {
 		const heard = heardAfter(5, (profile, other) => trade(profile, other, (a, b) => [b, a]));
 		expect(heard).to.equal("unsure");
 	});
 
-	describe("a save that was not answered, and an answered renewal of the lock alone after it", () => {
+	describe("after a save without a response and then a successful lock renewal", () => {
 		const OLD = { coins: 1 };
 		const NEW = { coins: 2 };
 
@@ -241,11 +241,11 @@ export = () => {
 			return sequence;
 		}
 
-		it("its changes are called unknown, not lost", () => {
+		it("the save's changes are reported as unsure", () => {
 			expect(renewed().changesIn(NEW)).to.equal("unsure");
 		});
 
-		it("data that went back to those from before it are to be saved again", () => {
+		it("data that is reverted to its earlier value counts as unsaved", () => {
 			expect(renewed().isStored(OLD)).to.equal(false);
 		});
 	});

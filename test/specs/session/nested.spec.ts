@@ -56,7 +56,7 @@ const OUTER: Record<string, (change: Change, ann: Profile<Data>, bob: Profile<Da
 
 export = () => {
 	for (const [name, outer] of pairs(OUTER)) {
-		it(`helpers join the draft of ${name}, and are stored with it`, () => {
+		it(`nested edits apply to the draft of ${name}, and are saved with it`, () => {
 			withPlayers((ann, bob, lobby) => {
 				const seen = new Array<string>();
 				ann.onChanged.connect((data) => seen.push(textOf(data)));
@@ -80,7 +80,7 @@ export = () => {
 			});
 		});
 
-		it(`helpers are undone if the function of ${name} throws or yields`, () => {
+		it(`nested edits are undone if the function of ${name} throws or yields`, () => {
 			withPlayers((ann, bob, lobby) => {
 				const before = ann.data;
 				for (const fail of [() => error("no luck"), () => lobby.server.task.wait(1)]) {
@@ -93,7 +93,7 @@ export = () => {
 		});
 	}
 
-	it("helpers join the draft of a message to an open profile", () => {
+	it("nested edits apply to the draft of a message handler on an open profile, with a warning", () => {
 		simulate({}, (world) => {
 			const lobby = new Game<Data>(world, { driver: { defaults } });
 			const prize = lobby.driver.message<number>(
@@ -108,7 +108,7 @@ export = () => {
 		});
 	});
 
-	it("a cancelled trade, and a ctx.edit whose error is caught, discard their helpers' changes", () => {
+	it("a cancelled trade, and a ctx.edit whose error is caught, discard their nested edits", () => {
 		withPlayers((ann, bob) => {
 			const cancel = editing<Data, Data, false>(() => {
 				award(ann, 5);
@@ -171,7 +171,7 @@ export = () => {
 		});
 	});
 
-	it("a table that a helper moves to the partner stays part of the draft", () => {
+	it("a table that a nested edit moves to the trade partner stays part of the draft", () => {
 		withPlayers((ann, bob) => {
 			ann.set("pets", [{ level: 1 }]).unwrap();
 			const give = editing<Data, Data, false>((giver) => {
@@ -184,7 +184,7 @@ export = () => {
 		});
 	});
 
-	it("a helper works while the outer function is still filling a list", () => {
+	it("a nested edit succeeds while the outer draft has a temporary hole in an array", () => {
 		withPlayers((ann) => {
 			ann.edit((data) => {
 				data.pets[1] = { level: 2 };

@@ -65,9 +65,9 @@ function change(world: World, how: string, earlier: StoredRecord): void {
 
 export = () => {
 	for (const [how, message, coinsAfter] of CHANGES) {
-		describe(`a record that is ${how} from outside while its player is here`, () => {
+		describe(`a record that is ${how} externally during a session`, () => {
 			for (const [way, notice] of WAYS) {
-				it(`is noticed by ${way}, not overwritten, and free for the rejoin`, () => {
+				it(`is not overwritten by ${way}, which ends the session and lets the player rejoin at once`, () => {
 					play((lobby, world) => {
 						const { player, profile } = lobby.join();
 						const other = lobby.join(8).profile;
@@ -91,8 +91,8 @@ export = () => {
 		});
 	}
 
-	describe("a version that is put back", () => {
-		it("with the lock of an earlier session, here or elsewhere: the rejoin gets in at once", () => {
+	describe("an earlier version that is restored externally", () => {
+		it("does not delay a rejoin, even if it has an earlier session's lock from any server", () => {
 			for (const isElsewhere of [true, false]) {
 				simulate({}, (world) => {
 					const [first, second] = settledPair(world);
@@ -113,7 +113,7 @@ export = () => {
 			}
 		});
 
-		it("is not written over by a profile that is taken back after its release", () => {
+		it("is not overwritten by reacquire, which returns lock_lost", () => {
 			play((lobby, world) => {
 				const profile = lobby.load();
 				const earlier = playOn(lobby, profile);
@@ -126,7 +126,7 @@ export = () => {
 			});
 		});
 
-		it("gets no tail of what was played after it, if the server crashes before it notices", () => {
+		it("does not get later changes from the log if the server crashes before it detects the restore", () => {
 			simulate({}, (world) => {
 				const [first, second] = settledPair(world);
 				const { profile } = first.join();

@@ -53,7 +53,7 @@ export = () => {
 		);
 	});
 
-	it("a tail fits the record whether an unanswered save has landed or not, and a later write voids it", () => {
+	it("a log entry applies whether or not an unconfirmed save was stored, but not after a later write", () => {
 		const sequence = newSequence();
 		sequence.next({}, { coins: 1 });
 		const tail = new Unsaved(sequence).collect(OPEN, partOf(9));
@@ -61,7 +61,7 @@ export = () => {
 		expect(coins.join(" ")).to.equal("9 9 2");
 	});
 
-	it("data count as written ahead once their generation is answered, unless a save has gone meanwhile", () => {
+	it("data counts as logged once its log write is confirmed, unless a save has superseded it", () => {
 		const unsaved = new Unsaved(newSequence());
 		const part = partOf(1);
 		unsaved.collect(OPEN, part);
@@ -74,7 +74,7 @@ export = () => {
 		expect(unsaved.confirmed).to.equal(undefined);
 	});
 
-	it("a sender repeats the last save under its number once two are unanswered", () => {
+	it("after two unconfirmed saves, a sender repeats the last one with the same sequence number", () => {
 		let record = recordOf(0, { Lock: LOCK });
 		let isDown = true;
 		const sequence = newSequence();
@@ -95,7 +95,7 @@ export = () => {
 		expect(`${record.Lock!.Seq} ${(record.Data as Coins).coins} ${sequence.bases.size()}`).to.equal("2 2 1");
 	});
 
-	it("without tails, a link covers nothing, logs no release and holds up no save", () => {
+	it("without a write-ahead log, a TailLink logs no changes or release, and delays no save", () => {
 		const link = new TailLink(STORE, KEY, undefined as never);
 		link.join(undefined);
 		expect(`${link.isCovered()} ${link.reserveMark(1)} ${link.writeAhead(true)}`).to.equal("false false current");

@@ -55,7 +55,7 @@ function resultOf(state: RedoState, event: RedoEvent): string {
 
 export = () => {
 	for (const [name, sessions, expected] of PLANS) {
-		it(`rule E15: plans for ${name}`, () => {
+		it(`rule E15: planRedo decides whether a redo record can be logged: ${name}`, () => {
 			const plan = planRedo(sessions);
 			expect(plan.kind === "ready" ? `${plan.size} parts` : plan.kind === "blocked" ? plan.by : "none").to.equal(
 				expected,
@@ -64,7 +64,7 @@ export = () => {
 	}
 
 	for (const [state, expected] of TRANSITIONS) {
-		it(`rule E17: every event in the state ${nameOf(state)}`, () => {
+		it(`rule E17: in the redo state ${nameOf(state)}, each event makes its listed transition or throws`, () => {
 			expect(EVENTS.map((event) => resultOf(state, event)).join(", ")).to.equal(expected);
 		});
 	}

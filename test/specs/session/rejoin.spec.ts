@@ -14,7 +14,7 @@ function failing(world: World): { remove(): void } {
 }
 
 export = () => {
-	it("whoever waited for the release loads the key the moment that a rejoin calls the release off: the rejoin has it", () => {
+	it("if a rejoin cancels a release, that release and an immediate manual load return already_loaded", () => {
 		play((lobby, world) => {
 			const { player, profile } = lobby.join();
 			const fault = failing(world);
@@ -34,7 +34,7 @@ export = () => {
 	});
 
 	describe("rule 2.6: a session belongs to a Player instance", () => {
-		it("a rejoin before PlayerRemoving of the old instance goes on with the profile, unsaved data included", () => {
+		it("a rejoin before the old instance's PlayerRemoving keeps the profile and its unsaved data", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
@@ -58,7 +58,7 @@ export = () => {
 			});
 		});
 
-		it("the newest instance has the profile, also where it is asked for before an older one is announced", () => {
+		it("the newest instance gets the profile if it is awaited before an older one's PlayerAdded", () => {
 			playWith({ switches: { deferredSignals: true } }, (lobby, world) => {
 				const old = lobby.server.join(7);
 				const player = lobby.server.join(7);
@@ -76,7 +76,7 @@ export = () => {
 			});
 		});
 
-		it("where both are asked for before either is announced, the newest has it, too", () => {
+		it("the newest instance gets the profile if both are awaited before either PlayerAdded", () => {
 			playWith({ switches: { deferredSignals: true } }, (lobby, world) => {
 				const old = lobby.server.join(7);
 				const player = lobby.server.join(7);
@@ -91,7 +91,7 @@ export = () => {
 			});
 		});
 
-		it("an older instance that is announced last loads nothing, also if the newest one's session is over by then", () => {
+		it("an older instance's late PlayerAdded starts no load, even if the newest one's load has failed", () => {
 			const options = { switches: { deferredSignals: true }, driver: { key: () => "" } };
 			playWith(options, (lobby, world) => {
 				lobby.server.join(7);
@@ -103,7 +103,7 @@ export = () => {
 			});
 		});
 
-		it("a player whose profile goes on for a load by hand is told that it was released", () => {
+		it("waitForProfile returns released if a manual load has adopted the player's profile", () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -118,7 +118,7 @@ export = () => {
 			});
 		});
 
-		it("three instances of one user: only the last one's leave releases", () => {
+		it("with three instances of one user, the profile is released only when the newest leaves", () => {
 			play((lobby, world) => {
 				const first = lobby.join(7);
 				const second = lobby.join(7);
@@ -133,7 +133,7 @@ export = () => {
 			});
 		});
 
-		it("a rejoin after PlayerRemoving, while the leave save runs, waits for it and sees its data, at no more writes", () => {
+		it("a rejoin during the final save waits for it and loads its data, with no extra write", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
@@ -150,7 +150,7 @@ export = () => {
 			});
 		});
 
-		it("rule 4.1: a rejoin cuts the back-off pause of a failed leave save short, and starts on the newest data", () => {
+		it("rule 4.1: a rejoin skips the retry delay of a failed final save, and gets the latest data", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
@@ -167,7 +167,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: a failed leave save is not dropped by a rejoin: the retained profile goes on, and is saved on", () => {
+		it("a rejoin after a failed final save keeps the unsaved data, which is saved after the outage", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
@@ -188,9 +188,9 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: a rejoin of the same user was handed the first join's load; each join owns its load", () => {
+	describe("each join has its own load, even for the same user", () => {
 		for (const oldLeaves of ["before", "after", "never"] as const) {
-			it(`a rejoin while the old instance is still loading (PlayerRemoving of the old one: ${oldLeaves})`, () => {
+			it(`a rejoin during the old instance's load gets the profile (old PlayerRemoving: ${oldLeaves})`, () => {
 				play((lobby, world) => {
 					const slow = lobby.fault({ effect: "delay", seconds: 3 });
 					const old = lobby.server.join(7);
@@ -220,7 +220,7 @@ export = () => {
 			});
 		}
 
-		it("five joins and leaves within one slow load: the last one gets in, no lock is left behind", () => {
+		it("a join succeeds after five joins and leaves during one slow load, and no lock is left behind", () => {
 			play((lobby, world) => {
 				const slow = lobby.fault({ effect: "delay", seconds: 2 });
 				for (let round = 0; round < 5; round++) {
@@ -239,7 +239,7 @@ export = () => {
 		});
 
 		for (const secondLeaves of ["before", "after"] as const) {
-			it(`rules 2.6, 4.2: a third instance while the second's adoption runs (the second leaves ${secondLeaves} it joins)`, () => {
+			it(`rules 2.6, 4.2: a third instance gets the profile during the second's adoption (which leaves ${secondLeaves})`, () => {
 				play((lobby, world) => {
 					const old = lobby.join(7);
 					lobby.set(old.profile, 5);
@@ -266,7 +266,7 @@ export = () => {
 			});
 		}
 
-		it("a rejoin does not sit through the pause of the old instance's wait for another server", () => {
+		it("a rejoin does not wait for the retry delay of the old instance's load", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, {
 					Data: { coins: 3 },

@@ -19,9 +19,9 @@ function warned(lobby: Game, part: string): number {
 }
 
 export = () => {
-	describe("profile.onReleasing; prior fault: games had no last chance to write before the final save", () => {
+	describe("profile.onReleasing lets the game edit before the final save", () => {
 		for (const way of WAYS) {
-			it(`hooks run once on ${way}, in their order, and what they write is in the one last save`, () => {
+			it(`handlers run once and in order on ${way}, and the final save includes their edits`, () => {
 				play((lobby, world) => {
 					const { player, profile } = lobby.join();
 					const order = new Array<number>();
@@ -44,7 +44,7 @@ export = () => {
 				});
 			});
 
-			it(`a hook that throws, and one that yields, hold up nothing on ${way}, and are told`, () => {
+			it(`a handler that throws or yields on ${way} causes a warning, and the release continues`, () => {
 				play((lobby, world) => {
 					const { player, profile } = lobby.join();
 					let wentOn = false;
@@ -69,7 +69,7 @@ export = () => {
 			});
 		}
 
-		it("a hook that releases or saves itself does not cut off what later hooks write", () => {
+		it("later handlers' edits are saved even if an earlier handler calls release or save", () => {
 			playWith({ attach: false }, (lobby) => {
 				const profile = lobby.load();
 				lobby.run(() => {
@@ -84,7 +84,7 @@ export = () => {
 			});
 		});
 
-		it("a hook that was taken off does not run; none runs when the lock was lost", () => {
+		it("a disconnected handler does not run, and none runs after the lock is lost", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const thief = new Game(world);
 				const profile = lobby.load();
@@ -107,7 +107,7 @@ export = () => {
 			});
 		});
 
-		it("runs hooks for a release that cannot be stored yet, once, and keeps what they wrote", () => {
+		it("handlers run only once for a release that is retried, and their edits are saved", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				let ran = 0;
@@ -130,8 +130,8 @@ export = () => {
 		});
 	});
 
-	describe("release: from then on nothing is taken any more", () => {
-		it("update and save answer `released`, from the moment of the release, and the data stays readable", () => {
+	describe("releasing a profile", () => {
+		it("makes update and save return released immediately, and keeps the data readable", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.earn(profile, 3).unwrap();
@@ -150,7 +150,7 @@ export = () => {
 			});
 		});
 
-		it("an update's own function that releases the profile changes nothing after it", () => {
+		it("inside an update saves that update only if it returns success", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				const updated = lobby.run(() =>
@@ -165,7 +165,7 @@ export = () => {
 			});
 		});
 
-		it("releases asked for at once share one write, and one on a released profile does nothing", () => {
+		it("several times, concurrently or afterwards, writes once and fires onReleased once", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				let released = 0;
@@ -180,7 +180,7 @@ export = () => {
 			});
 		});
 
-		it("stamps ReleasedToken, keeps Turn, and leaves user ids and metadata", () => {
+		it("sets ReleasedToken, and keeps Turn and the key's user id", () => {
 			play((lobby, world) => {
 				const { player } = lobby.join();
 				const token = lobby.lock()!.Token;
@@ -192,7 +192,7 @@ export = () => {
 			});
 		});
 
-		it("a release whose answer was lost and that others have written over since says that it does not know", () => {
+		it("returns unknown_outcome if the response is lost and another server has since locked the record", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const other = new Game(world);
 				const profile = lobby.load();
@@ -209,8 +209,8 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: cost; a join and a leave are one write each, an idle minute none, a playing one one", () => {
-		it("join, play for ten minutes, idle for ten, leave [long]", () => {
+	describe("a session's DataStore requests", () => {
+		it("a join, ten minutes of play and a leave take one write each, and idling only renews the lock [long]", () => {
 			playWith({ profile: "live" }, (lobby, world) => {
 				const { player, profile } = lobby.join();
 				same(world.trace.count({ store: lobby.driver.name }), 1, "calls of the join");
@@ -243,7 +243,7 @@ export = () => {
 			});
 		});
 
-		it("a rejoin of a saved record is one write too, and a clean one is left with one", () => {
+		it("each join and leave without changes takes two writes in total", () => {
 			play((lobby, world) => {
 				for (let i = 0; i < 3; i++) {
 					const since = world.now();

@@ -30,7 +30,7 @@ const REJECTIONS = [
 ];
 
 export = () => {
-	describe("Save: retries after 1, 2, 4, 8 s, then retained and tried in the background until it lands", () => {
+	describe("a failed save is retried after 1, 2, 4 and 8 s, then in the background until it succeeds", () => {
 		for (const [effect, errorTexts] of [
 			["failBefore", "old"],
 			["failBefore", "new"],
@@ -64,7 +64,7 @@ export = () => {
 			});
 		}
 
-		it("prior fault: five retries within five frames; an outage of 40 s loses nothing, neither on leave nor while playing", () => {
+		it("retries outlast a 40 s outage, so neither a leaving nor a staying player loses data", () => {
 			playWith({ profile: "live" }, (lobby, world) => {
 				const leaving = lobby.join(1);
 				const staying = lobby.join(2);
@@ -110,7 +110,7 @@ export = () => {
 		});
 
 		for (const what of ["save", "release", "rejoin"] as const) {
-			it(`a ${what} asked for cuts a back-off pause short, and begins the ladder anew`, () => {
+			it(`a ${what} skips the current retry delay, and restarts the backoff`, () => {
 				play((lobby, world) => {
 					const { player, profile } = lobby.join();
 					const outage = lobby.fault({ effect: "failBefore" });
@@ -140,7 +140,7 @@ export = () => {
 			});
 		}
 
-		it("asked for again and again, each save() is still answered, after a ladder of its own", () => {
+		it("each of many save() calls during an outage returns within 17 s", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.fault({ effect: "failBefore" });
@@ -158,7 +158,7 @@ export = () => {
 			});
 		});
 
-		it("a save() during a try that fails gets the whole ladder, not the end of another's", () => {
+		it("a save() during a failing attempt gets a full series of retries before it returns", () => {
 			playWith({ attach: false, profile: "live" }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.fault({ effect: "failBefore" });
@@ -176,8 +176,8 @@ export = () => {
 		});
 	});
 
-	describe("Save: saves of one key never overlap and never reorder", () => {
-		it("a save asked for during a save is folded into one more", () => {
+	describe("saves of one key never overlap or change order", () => {
+		it("saves requested during a save are combined into one further write", () => {
 			playWith({ attach: false, profile: "live" }, (lobby, world) => {
 				const profile = lobby.load();
 				const since = world.now();
@@ -195,7 +195,7 @@ export = () => {
 			});
 		});
 
-		it("a save asked for during a save that stores just that needs no other", () => {
+		it("a save requested during a save of the same data needs no further write", () => {
 			playWith({ attach: false, profile: "live" }, (lobby, world) => {
 				const profile = lobby.load();
 				const since = world.now();
@@ -207,7 +207,7 @@ export = () => {
 			});
 		});
 
-		it("an acknowledged save() holds what was there when it was called, whatever was in flight", () => {
+		it("a successful save() has stored all earlier changes, despite late writes and lost responses", () => {
 			playWith({ attach: false, profile: "live", seed: 4 }, (lobby, world) => {
 				const profile = lobby.load();
 				const watch = watchOrder(lobby);
@@ -234,7 +234,7 @@ export = () => {
 			});
 		});
 
-		it("a release asked for during a save comes after it, with everything", () => {
+		it("a release requested during a save waits for it, and stores the latest data", () => {
 			playWith({ attach: false, profile: "live" }, (lobby, world) => {
 				const profile = lobby.load();
 				const since = world.now();
@@ -267,9 +267,9 @@ export = () => {
 		});
 	});
 
-	describe("Save: non-retryable errors; rule 4.6", () => {
+	describe("rule 4.6: permanent save errors", () => {
 		for (const message of REJECTIONS) {
-			it(`"${message.sub(1, 32)}…": reported, tried at the slow rate, and the profile stays usable`, () => {
+			it(`"${message.sub(1, 32)}…" on a save warns once, is retried every 30 s, and keeps the profile open`, () => {
 				playWith({ attach: false }, (lobby, world) => {
 					const profile = lobby.load();
 					const fault = lobby.fault({ key: KEY, effect: "failBefore", message });
@@ -289,7 +289,7 @@ export = () => {
 				});
 			});
 
-			it(`"${message.sub(1, 32)}…" at the release: in the end the lock is given up without the data, loudly`, () => {
+			it(`"${message.sub(1, 32)}…" twice on a release unlocks without the data, and warns`, () => {
 				playWith({ attach: false }, (lobby, world) => {
 					const second = new Game(world);
 					const profile = lobby.load();
@@ -314,7 +314,7 @@ export = () => {
 			});
 		}
 
-		it("saves that were refused do not make the release give up data that the store would take", () => {
+		it("a release still saves the data after earlier saves were rejected", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				const fault = lobby.fault({ key: KEY, effect: "failBefore", message: REJECTIONS[0] });
@@ -327,7 +327,7 @@ export = () => {
 			});
 		});
 
-		it("only refused data is given up: an outage of any length at the release loses nothing", () => {
+		it("a release keeps its data through ten minutes of access errors, and then saves it", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.earn(profile, 1).unwrap();
@@ -344,7 +344,7 @@ export = () => {
 			});
 		});
 
-		it("a release whose answer was lost, then refused: what it stored is not reported as lost", () => {
+		it("a stored release reports no loss if its response is lost and its retries are rejected", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.earn(profile, 1).unwrap();

@@ -30,8 +30,8 @@ function secondsUntilTaken(world: World, taker: Game, since: number, key = KEY):
 }
 
 export = () => {
-	describe("Session lock: written in the same UpdateAsync as the data", () => {
-		it("a load is one write, which makes record and lock together", () => {
+	describe("the session lock is written in the same UpdateAsync as the data", () => {
+		it("a first load creates the record and its lock in one write", () => {
 			playWith({ attach: false, driver: { handoff: false } }, (lobby, world) => {
 				lobby.load();
 				same(lobby.writes({ key: KEY }), 1, "writes");
@@ -46,7 +46,7 @@ export = () => {
 			});
 		});
 
-		it("every save writes data and lock at once, and counts Seq up; a release writes data and removes the lock at once", () => {
+		it("a save stores the data and increments Seq in one write, and a release saves and unlocks in one", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				for (let i = 1; i <= 3; i++) {
@@ -70,7 +70,7 @@ export = () => {
 			});
 		});
 
-		it("each acquisition has a fresh token and a Turn one higher; identity is the session, not place and server", () => {
+		it("each acquisition gets a new token and the next Turn, even on the same server", () => {
 			simulate({}, (world) => {
 				const lobbies = [new Game(world), new Game(world)];
 				const tokens = new Set<string>();
@@ -86,7 +86,7 @@ export = () => {
 			});
 		});
 
-		it("where JobId is empty (Studio) a GUID made at the start stands in", () => {
+		it("in Studio, where JobId is empty, locks carry one GUID per server instead", () => {
 			playWith({ attach: false, driver: { studio: "live" }, server: { isStudio: true } }, (lobby, world) => {
 				lobby.load("a");
 				lobby.load("b");
@@ -98,7 +98,7 @@ export = () => {
 			});
 		});
 
-		it("the option jobId overrides it", () => {
+		it("the jobId option sets the lock's JobId", () => {
 			playWith({ attach: false, driver: { jobId: "mine" } }, (lobby) => {
 				lobby.load();
 				same(lobby.lock()!.JobId, "mine", "JobId");
@@ -106,9 +106,9 @@ export = () => {
 		});
 	});
 
-	describe("Session lock: every later write checks the token", () => {
+	describe("every write of a session checks the lock's token", () => {
 		for (const write of ["save", "release", "autosave", "touch", "saveAll", "close"] as const) {
-			it(`lost lock, found by ${write}: nothing written, the profile deactivates, lock_lost names the thief`, () => {
+			it(`if ${write} finds the lock taken, it writes nothing, and lock_lost names the new holder`, () => {
 				playWith({ attach: false, driver: { handoff: false } }, (lobby, world) => {
 					const thief = new Game(world);
 					const profile = lobby.load();
@@ -161,7 +161,7 @@ export = () => {
 			});
 		}
 
-		it("I5: found after a save that was not answered, it does not claim that the changes are lost", () => {
+		it("I5: a lock lost after a save without a response reports the changes as unsure", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const thief = new Game(world);
 				const profile = lobby.load();
@@ -181,7 +181,7 @@ export = () => {
 			});
 		});
 
-		it("the player is kicked once, with a clear message", () => {
+		it("a lost lock kicks the player once, saying that the data was opened on another server", () => {
 			play((lobby, world) => {
 				const thief = new Game(world);
 				const { profile } = lobby.join();
@@ -196,7 +196,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: a new session of the same server accepts no write of an old one (I1)", () => {
+		it("an old session's late save does not overwrite a new session on the same server (I1)", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.earn(profile, 1).unwrap();
@@ -214,7 +214,7 @@ export = () => {
 			});
 		});
 
-		it("the record is deleted by hand: the session ends, and nothing is written back", () => {
+		it("a save returns lock_lost and does not recreate a record that was deleted externally", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const profile = lobby.load();
 				lobby.earn(profile, 1).unwrap();
@@ -225,7 +225,7 @@ export = () => {
 		});
 	});
 
-	describe("Age rule: stale at lockTtlSeconds + lockSkewSeconds on the store's clock; rule 2.2", () => {
+	describe("rule 2.2: a lock expires after lockTtlSeconds + lockSkewSeconds on the store's clock", () => {
 		for (const [holderSkew, takerSkew] of [
 			[0, 0],
 			[3600, -3600],
@@ -233,7 +233,7 @@ export = () => {
 		]) {
 			for (const stepped of [false, true]) {
 				const steps = stepped ? ", both stepping in mid-session" : "";
-				it(`with wall clocks at ${holderSkew} s and ${takerSkew} s${steps}, a crashed server's lock goes after 240 s`, () => {
+				it(`with clock offsets of ${holderSkew} s and ${takerSkew} s${steps}, a crashed server's lock expires in 240 s`, () => {
 					simulate({}, (world) => {
 						const holder = byAge(world, { server: { skew: holderSkew } });
 						const taker = byAge(world, { server: { skew: takerSkew } });
@@ -259,7 +259,7 @@ export = () => {
 			}
 		}
 
-		it("a server without store time makes one small write before it takes anything by age", () => {
+		it("a server learns the store's time by writing a clock key before it takes an expired lock", () => {
 			simulate({}, (world) => {
 				const holder = byAge(world);
 				const taker = byAge(world);
@@ -274,7 +274,7 @@ export = () => {
 			});
 		});
 
-		it("a young lock is not taken by a server without store time, and its clock write is made once", () => {
+		it("a server whose clock is ahead takes no unexpired lock, and writes its clock key only once", () => {
 			simulate({}, (world) => {
 				const holder = byAge(world);
 				const taker = byAge(world, { server: { skew: 7200 } });
@@ -285,7 +285,7 @@ export = () => {
 			});
 		});
 
-		it("a clock write that fails takes nothing, and is made again", () => {
+		it("no lock is taken while the clock key's write fails, and a waiting load retries that write", () => {
 			simulate({}, (world) => {
 				const holder = byAge(world);
 				const taker = byAge(world);
@@ -306,7 +306,7 @@ export = () => {
 			});
 		});
 
-		it("the TTL and skew options count", () => {
+		it("a lock expires after 25 s if lockTtlSeconds is 20 and lockSkewSeconds is 5", () => {
 			simulate({}, (world) => {
 				const options = { lockTtlSeconds: 20, lockSkewSeconds: 5 };
 				const holder = byAge(world, { driver: options });
@@ -318,7 +318,7 @@ export = () => {
 			});
 		});
 
-		it("I2: an idle but living server keeps its lock for an hour, against one that asks all the time", () => {
+		it("I2: an idle server keeps its lock for an hour while another server keeps trying to load", () => {
 			simulate({}, (world) => {
 				const holder = byAge(world, { server: { skew: -3600 } });
 				const taker = byAge(world, { server: { skew: 3600 } });
@@ -335,7 +335,7 @@ export = () => {
 			});
 		});
 
-		it("a backend without store time goes by Time, with the skew allowance", () => {
+		it("on a backend without timestamps, expiry uses the lock's Time and the loading server's clock", () => {
 			simulate({}, (world) => {
 				const shared = new MemoryRecords();
 				const holder = byAge(world, { driver: { backend: memoryBackend(shared) } });
@@ -355,7 +355,7 @@ export = () => {
 			lobby.fault({ key: KEY, effect: "failBefore", nth: 2, count: 100 });
 		}
 
-		it("a late acquire on a key that was given up finds the fence, also where nothing was stored", () => {
+		it("a failed load's late acquire leaves no lock, whether or not the record existed", () => {
 			for (const exists of [false, true]) {
 				for (const seconds of [1, 10, 20, 40]) {
 					playWith({ attach: false, driver: { lockWaitSeconds: 3 } }, (lobby, world) => {
@@ -373,7 +373,7 @@ export = () => {
 			}
 		});
 
-		it("this server's own load takes it in place", () => {
+		it("a load takes over its own server's orphan lock at once", () => {
 			playWith({ attach: false, driver: { lockWaitSeconds: 3 } }, (lobby, world) => {
 				const other = new Game(world);
 				const profile = other.load();
@@ -390,7 +390,7 @@ export = () => {
 			});
 		});
 
-		it("a load that is refused clears it: outdated, and with a trade that is not finished", () => {
+		it("a load that fails with outdated or recovery_failed still removes its server's orphan lock", () => {
 			for (const why of ["outdated", "recovery_failed"] as const) {
 				playWith({ attach: false }, (lobby, world) => {
 					const record: StoredRecord = {
@@ -416,7 +416,7 @@ export = () => {
 			}
 		});
 
-		it("an acquire that landed late under a living session of its own server changes nothing", () => {
+		it("a failed load's late acquire does not affect a newer session on the same server", () => {
 			playWith({ attach: false, driver: { lockWaitSeconds: 3 } }, (lobby, world) => {
 				leaveOrphan(lobby);
 				same(failureOf(lobby.tryLoad()).type, "roblox", "the error");
@@ -434,7 +434,7 @@ export = () => {
 		});
 	});
 
-	describe("pauses, late saves and failed loads, as far as locks go by age", () => {
+	describe("session locks under freezes, late saves and failed loads", () => {
 		/** Wall clocks that agree, and ones an hour apart either way, stepping in mid-session (I16). */
 		const CLOCKS = [
 			["", 0, 0],
@@ -450,7 +450,7 @@ export = () => {
 
 		for (const [clocks, firstSkew, secondSkew] of CLOCKS) {
 			for (const by of ["age", "silence"] as const) {
-				it(`S1 pauses, S2 takes over by ${by}, S1 resumes and saves: nothing changes, S1 ends that session (I1, I3)${clocks}`, () => {
+				it(`if S2 takes frozen S1's lock by ${by}, S1 saves nothing and ends its session (I1, I3)${clocks}`, () => {
 					simulate({}, (world) => {
 						const options = { handoff: by === "silence" };
 						const first = new Game(world, { driver: options, server: { skew: firstSkew } }).attach();
@@ -480,7 +480,7 @@ export = () => {
 
 		for (const how of ["paused", "crashed", "partitioned"] as const) {
 			for (const [clocks, firstSkew, secondSkew] of CLOCKS) {
-				it(`a save is in flight when S1 is ${how}, and lands after S2's takeover: refused (I1)${clocks}`, () => {
+				it(`a save in flight when S1 is ${how} has no effect after S2's takeover (I1)${clocks}`, () => {
 					simulate({}, (world) => {
 						const first = byAge(world, { server: { skew: firstSkew } });
 						const second = byAge(world, { server: { skew: secondSkew } });
@@ -535,7 +535,7 @@ export = () => {
 
 		for (const why of ["check", "migration", "player gone"] as const) {
 			for (const trouble of [undefined, "failBefore", "loseAnswer"] as const) {
-				it(`a load that fails after it wrote the lock (${why}, ${trouble ?? "no fault"}) leaves none`, () => {
+				it(`a load that fails after locking (${why}, ${trouble ?? "no fault"}) removes its lock`, () => {
 					simulate({}, (world) => {
 						const second = new Game(world);
 						second.release(second.load()).unwrap();
@@ -569,7 +569,7 @@ export = () => {
 			}
 		}
 
-		it("the load of a player who left lasts; its lock is not left behind, and the next server gets in", () => {
+		it("if a player leaves during a slow load, its lock is removed and the next server loads", () => {
 			simulate({}, (world) => {
 				const first = new Game(world).attach();
 				const second = new Game(world);
@@ -591,7 +591,7 @@ export = () => {
 	describe("invariants I1 to I5: crashes at every write", () => {
 		for (const effect of ["crashBefore", "crashAfter"] as const) {
 			for (let nth = 1; nth <= 5; nth++) {
-				it(`S1 dies (${effect}) at its write ${nth}: what was acknowledged is there when the lock has gone by age`, () => {
+				it(`every confirmed save survives a crash at write ${nth} (${effect}), and the lock expires on time`, () => {
 					simulate({}, (world) => {
 						const first = byAge(world);
 						const second = byAge(world);

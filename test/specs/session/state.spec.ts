@@ -404,13 +404,13 @@ function textOf(state: SessionState): string {
 }
 
 export = () => {
-	it("an undecided session that leaves waits for the decision if edits are on top", () => {
+	it("an undecided session's release waits for the decision if later edits depend on the commit", () => {
 		expect(textOf(transition({ kind: "unsure", why: old }, { kind: "leave", hasEditsOnTop: true }))).to.equal(
 			"frozen sent left",
 		);
 	});
 
-	it("a commit that only cleans up no longer keeps the data from the record", () => {
+	it("a commit that returns to the shared phase clears sent, so that a release can save the data", () => {
 		const writing: SessionState = { kind: "reserved", phase: "frozen", sent: true, leaveAsked: false };
 		expect(textOf(transition(writing, { kind: "phase", phase: "shared" }))).to.equal("shared");
 	});
@@ -433,7 +433,7 @@ export = () => {
 					});
 				}
 			}
-			it("is written, and answers the game, as the table says", () => {
+			it("has the expected due write, active flag and closing reason", () => {
 				const asked = [false, true];
 				const writes = asked.map((isWanted) =>
 					asked.map((isDirty) => dueWrite(state, isWanted, isDirty) ?? "none").join(", "),

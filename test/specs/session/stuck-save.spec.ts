@@ -119,29 +119,29 @@ function expectStoredInPlay(scene: Scene): void {
 }
 
 export = () => {
-	describe("with a healthy store everything is stored within a minute, whatever became of the writes before:", () => {
-		it("a save and a transaction are not answered, the lock's renewal overtakes both, and its answers are lost", () => {
+	describe("all data is saved within a minute of an outage, even if the next writes fail or arrive late", () => {
+		it("after a failed save and transaction, followed by a slow write and two lost responses", () => {
 			const story: Story = { asks: "transaction", outageSeconds: 60 };
 			play(story, ["slow", "answerLost", "answerLost"], expectStoredInPlay);
 		});
 
-		it("a save and a transaction of that profile alone [long]", () => {
+		it("after a failed save and a single-profile transaction [long]", () => {
 			playAll({ asks: "transaction", outageSeconds: 60 }, 3, expectStoredInPlay);
 		});
 
-		it("the same, while the lock is renewed since the server cannot beat [long]", () => {
+		it("after a failed save and a single-profile transaction, while heartbeats also fail [long]", () => {
 			playAll({ asks: "transaction", outageSeconds: 60, losesPresence: true }, 3, expectStoredInPlay);
 		});
 
-		it("a save and a transaction of two [long]", () => {
+		it("after a failed save and a two-profile transaction [long]", () => {
 			playAll({ asks: "transactionOfTwo", outageSeconds: 3 }, 2, expectStoredInPlay);
 		});
 
-		it("a save and a trade [long]", () => {
+		it("after a failed save and a trade [long]", () => {
 			playAll({ asks: "trade", outageSeconds: 3 }, 2, expectStoredInPlay);
 		});
 
-		it("a save, a transaction and a release: the key is free, and the release says whether all is stored [long]", () => {
+		it("or a release after the transaction returns undecided, and unlocks in either case [long]", () => {
 			playAll({ asks: "transaction", outageSeconds: 3, isReleased: true }, 3, (scene) => {
 				const answer = scene.released?.answer;
 				must(answer !== undefined, "the release has no answer");

@@ -4,7 +4,7 @@ import { same, thrownBy } from "../assertions";
 // Updates share one thread: see `util/noYield.ts`.
 export = () => {
 	describe("functions given to profile.update, which share a thread", () => {
-		it("one that gives its thread away, throws or yields does no harm to later ones", () => {
+		it("still work after an earlier one has thrown, yielded or had its thread resumed by the game", () => {
 			playWith({ attach: false }, (lobby) => {
 				const [first, second] = [lobby.load("a"), lobby.load("b")];
 				const kept = new Array<thread>();

@@ -26,7 +26,7 @@ const CUTS: ReadonlyArray<readonly [name: string, cuts: ReadonlyArray<Cut>]> = [
 	["lands late", LATE.map((seconds): Cut => ({ effect: "landLate", seconds }))],
 	["is applied again by an engine that missed its commit", [{ effect: "loseCommit" }]],
 	["meets conflicts", [{ effect: "conflict", times: 3 }]],
-	["is decided several times", [{ effect: "rerun", times: 3 }]],
+	["has its transform run several times", [{ effect: "rerun", times: 3 }]],
 	["lands a second time", LATE.map((seconds): Cut => ({ effect: "duplicate", seconds }))],
 	["hangs", [{ effect: "hang" }]],
 	["hangs, and is applied", [{ effect: "hang", lands: true }]],
@@ -145,10 +145,10 @@ function changedSinceSave(world: World) {
 }
 
 export = () => {
-	describe("Unknown outcomes; rules 1.1 to 1.3", () => {
+	describe("rules 1.1 to 1.3: writes with an unknown outcome", () => {
 		for (const [nth, operation] of OPERATIONS) {
 			for (const [name, cuts] of CUTS) {
-				it(`${operation} ${name}: recognized, not doubled, nothing lost, every answer true`, () => {
+				it(`if the ${operation} ${name}, no data is lost or duplicated, and every reported success is stored`, () => {
 					for (const cut of cuts) {
 						for (const profile of ["fast", "live"] as const) {
 							run(profile, [[nth, cut]], `${operation}: ${describeCut(cut)}`);
@@ -165,7 +165,7 @@ export = () => {
 			[1, 4],
 			[2, 4],
 		]) {
-			it(`writes ${early} and ${late} both go wrong, each in every way [long]`, () => {
+			it(`no data is lost or duplicated under any pair of faults in writes ${early} and ${late} [long]`, () => {
 				for (const before of OPEN_CUTS) {
 					for (const after of OPEN_CUTS) {
 						const cuts = [
@@ -178,7 +178,7 @@ export = () => {
 			});
 		}
 
-		it("data put back to what was stored before an unanswered save are saved all the same", () => {
+		it("data that the game reverts after a save without a response is saved again", () => {
 			simulate({}, (world) => {
 				const { host, profile, before } = changedSinceSave(world);
 				const outage = host.fault({ key: KEY, effect: "loseAnswer" });
@@ -190,7 +190,7 @@ export = () => {
 			});
 		});
 
-		it("data put back to what was stored before a save that is under way are saved all the same", () => {
+		it("data that the game reverts while a save is in flight is saved again", () => {
 			simulate({}, (world) => {
 				const { host, profile, before } = changedSinceSave(world);
 				host.fault({ key: KEY, effect: "delay", seconds: 3, count: 1 });
