@@ -14,19 +14,20 @@ const SETTINGS: ReadonlyArray<readonly [title: string, setting: Setting]> = [
 export = () => {
 	const [AB, BA, APART, TWICE] = FOLLOWS;
 	for (const [title, setting] of SETTINGS) {
-		describe(`a crash at each write, ${title}`, () => {
+		describe(`a trade stays atomic under a fault at any write, ${title}`, () => {
 			for (const write of WRITES) {
 				for (const follow of [BA, APART]) {
-					it(`the server dies right before ${write.title}; then ${follow.title}`, () =>
+					it(`the server crashes right before ${write.title}; then loading ${follow.title}`, () =>
 						crash(write, "crashBefore", write.before, follow, setting));
 				}
 				for (const follow of [AB, TWICE]) {
-					it(`the server dies right after ${write.title}; then ${follow.title}`, () =>
+					it(`the server crashes right after ${write.title}; then loading ${follow.title}`, () =>
 						crash(write, "crashAfter", write.after, follow, setting));
 				}
-				it(`the answer of ${write.title} is lost; then ${AB.title}`, () => loseAnswer(write, AB, setting));
+				it(`the response to ${write.title} is lost; then loading ${AB.title}`, () =>
+					loseAnswer(write, AB, setting));
 				for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
-					it(`${write.title} times out (${effect}); then ${AB.title}`, () =>
+					it(`${write.title} times out (${effect}); then loading ${AB.title}`, () =>
 						outage(write, effect, AB, setting));
 				}
 			}
@@ -37,7 +38,7 @@ export = () => {
 				for (const side of SIDES) {
 					for (const fate of ["landed", "lost"] as const) {
 						for (const other of FATES) {
-							it(`the server dies with both ${writes} in flight, ${side}'s ${fate}, the other's ${other}`, () =>
+							it(`the server crashes with both ${writes} in flight, ${side}'s ${fate}, the other's ${other}`, () =>
 								together(nth, { A: fate, B: fate, [sibling(side)]: other }, APART, setting));
 						}
 					}

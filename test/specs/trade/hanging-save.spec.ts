@@ -7,7 +7,7 @@ const PATIENCE = 8;
 export = () => {
 	describe("a save of a trader hangs when the trade begins", () => {
 		for (const lands of [false, true]) {
-			it(`the trade overtakes it and commits; ${lands ? "the save has landed" : "the save never lands"}`, () => {
+			it(`the trade commits within 8 s; ${lands ? "the save has landed" : "the save never lands"}`, () => {
 				open((market, world) => {
 					market.fault({ op: "UpdateAsync", key: KEY_A, count: 1, effect: "hang", lands });
 					market.earn(market.a, 5).unwrap();

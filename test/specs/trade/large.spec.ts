@@ -32,8 +32,8 @@ function withServers(
 }
 
 export = () => {
-	describe("a key takes 4 MB of writes a minute", () => {
-		it("a trade of 1.1 MB each commits within 2 s, once for its id [long]", () => {
+	describe("large records under the write limit of 4 MB per key and minute", () => {
+		it("a trade of 1.1 MB each commits within 2 s, and repeating its id changes nothing [long]", () => {
 			withServers((host, _, world) => {
 				store(world, 1.1);
 				const [a, b] = [7, 8].map((user) => host.join(user).profile);
@@ -131,7 +131,7 @@ export = () => {
 				[2.2, 5, 150],
 				[1.5, 20, 55],
 			]) {
-				it(`a player with ${megabytes} MB changes servers after ${visit} s (throttled writes ${mode}) [long]`, () => {
+				it(`a player with ${megabytes} MB loses nothing by changing servers after ${visit} s (throttled writes ${mode}) [long]`, () => {
 					withServers((first, second, world) => {
 						store(world, megabytes, [KEY]);
 						const { player, profile } = first.join();
@@ -145,7 +145,7 @@ export = () => {
 			}
 		}
 
-		it("a load waits a minute longer for a throttled key of any size, and no more", () => {
+		it("a load of a throttled key of any size waits one extra minute before it fails", () => {
 			withServers((host, _, world) => {
 				const message = "DataStoreService: KeyThrottled: The request rate is too high.";
 				host.fault({ key: KEY, effect: "failBefore", message, until: world.now() + 130 });
@@ -179,7 +179,7 @@ export = () => {
 			});
 		});
 
-		it("servers learn the store's time through many keys", () => {
+		it("40 servers spread their clock writes over 16 to 32 keys", () => {
 			simulate({}, (world) => {
 				for (let count = 0; count < 40; count++) {
 					const host = new MixedGame(world, "today");

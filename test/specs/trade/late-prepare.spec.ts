@@ -162,7 +162,7 @@ export = () => {
 				for (const [title, fault] of MOMENTS) {
 					it(`${late}'s prepare, ${title} meanwhile, changes nothing`, () => lands(late, fault, recovered));
 				}
-				it(`${late}'s prepare lands after its server's death, and both load`, () =>
+				it(`the trade stays aborted if ${late}'s prepare arrives after its server has crashed`, () =>
 					landsAfterDeath(late, recovered));
 			});
 		}

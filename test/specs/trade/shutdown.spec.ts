@@ -235,7 +235,8 @@ export = () => {
 		for (const cut of cutsAt(index + 1)) {
 			describe(`rule 7.1: a shutdown in which ${cut.title}, interrupted at attempt ${index + 1}`, () => {
 				for (const follow of elsewhere) {
-					it(`then ${follow.title}, at once`, () => shutDown(cut, seconds, follow));
+					it(`unlocks at the deadline, and loading ${follow.title} resolves the trade at once`, () =>
+						shutDown(cut, seconds, follow));
 				}
 				it("players waiting on other servers load at the shutdown deadline, while the trade ends", () =>
 					waitElsewhere(cut, seconds));
@@ -351,7 +352,7 @@ export = () => {
 			});
 		});
 
-		it("each key gets a warning, unless the trade finished in time", () => {
+		it("it warns with commit_left_over, unless the trade finished in time", () => {
 			const told = (market: Shop) => market.server.warnings.join("\n").find("commit_left_over", 1, true)[0];
 			open((shop, world) => {
 				closeAt(shop, world, shop.fault({ op: "UpdateAsync", key: KEY_A, nth: 1, effect: "hang", count: 3 }));
@@ -423,7 +424,7 @@ export = () => {
 			});
 		});
 
-		it("stays where a trade has ended in time without an answer to its decision", () => {
+		it("is kept if the trade returned undecided before the deadline", () => {
 			withTraders((traders, _, world) => {
 				begin(traders, { armDecision: { effect: "hang" } }, 0);
 				world.wait(15);

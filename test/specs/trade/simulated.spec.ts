@@ -5,7 +5,7 @@ import { withServer } from "../../../kit/cloud/simulate";
 // What the random search has found (test/simulation), by hand.
 export = () => {
 	for (const key of ["a", "b"]) {
-		it(`I12: an update of ${key} while a trade waits for a save of the other comes after the trade, and is kept`, () => {
+		it(`I12: an update of ${key} is kept if it is made while a trade waits for the other profile's save`, () => {
 			withServer({ seed: 1 }, (server, world) => {
 				const driver = server.run(
 					() => new DataDriver({ name: "Vault", defaults: { coins: 10 }, platform: server.platform }),

@@ -30,8 +30,8 @@ function isCommittedOrBusy({ answer }: Running): boolean {
 }
 
 export = () => {
-	describe("a trade commits", () => {
-		it("changes both in memory and in the store, and leaves no journal", () => {
+	describe("a successful trade", () => {
+		it("changes both profiles in memory and in the store, and leaves no journal", () => {
 			open((market, world) => {
 				const changes = new Array<string>();
 				market.a.onChanged.connect((data, previous) => changes.push(`${previous.coins}>${data.coins}`));
@@ -112,7 +112,7 @@ export = () => {
 			[2, "a prepare"],
 			[5, "a settle"],
 		] as const) {
-			it(`although the answer to ${title} is lost: its next try recognizes it (rule 1.2)`, () => {
+			it(`recognizes ${title} whose response was lost, and does not write it again (rule 1.2)`, () => {
 				open((market) => {
 					const lost = market.atWrite(nth, "loseAnswer");
 					market.pay().unwrap();
@@ -124,7 +124,7 @@ export = () => {
 			});
 		}
 
-		it("names a trade by a fresh GUID where it is given no id", () => {
+		it("gets a new GUID as its id if none is given", () => {
 			open((market) => {
 				const [first, second] = [committedId(market, market.pay()), committedId(market, market.pay())];
 				expect(first).never.to.equal(second);
@@ -172,7 +172,7 @@ export = () => {
 			});
 		});
 
-		it("while another trade has one of them (busy), and the other profile is free again", () => {
+		it("if one profile is in another trade, which returns busy and leaves the other usable", () => {
 			open((market, world) => {
 				const { profile: c } = market.join(3);
 				const first = market.begin();
@@ -185,7 +185,7 @@ export = () => {
 			});
 		});
 
-		it("of an id that has committed, on either side, without running the function", () => {
+		it("if either profile has already committed its id, and its function does not run", () => {
 			open((market) => {
 				market.pay({ id: "gift" }).unwrap();
 				const writes = market.writes({ since: market.since });
@@ -212,7 +212,7 @@ export = () => {
 			});
 		});
 
-		it("of an id that committed before the profile was loaded here", () => {
+		it("if its id was committed in an earlier session on another server", () => {
 			open((market, world) => {
 				market.pay({ id: "gift" }).unwrap();
 				market.release(market.a).unwrap();
@@ -224,7 +224,7 @@ export = () => {
 			});
 		});
 
-		it("whose function throws, which rethrows the error unchanged", () => {
+		it("if its function throws, and it rethrows that error unchanged", () => {
 			open((market) => {
 				const thrown = { reason: "no deal" };
 				const [, cause] = pcall((): void => {
@@ -235,7 +235,7 @@ export = () => {
 			});
 		});
 
-		it("whose function yields", () => {
+		it("if its function yields", () => {
 			open((market) => {
 				thrownBy(
 					() =>
@@ -249,7 +249,7 @@ export = () => {
 			});
 		});
 
-		it("whose function returns neither a pair of data nor false", () => {
+		it("if its function returns neither two valid data tables nor false", () => {
 			open((market) => {
 				thrownBy(() => market.pay(undefined, () => true as never), "the new data of both profiles, or false");
 				for (const junk of [[{ coins: 1 }], [{ coins: 1 }, 7], [{ coins: 0 / 0 }, { coins: 1 }]]) {
@@ -261,7 +261,7 @@ export = () => {
 			});
 		});
 
-		it("whose function updates one of the profiles, or begins another trade of them", () => {
+		it("if its function updates one of the profiles, or starts another trade of them", () => {
 			open((market) => {
 				thrownBy(
 					() =>
@@ -282,7 +282,7 @@ export = () => {
 			});
 		});
 
-		it("whose data does not fit in one journal, with both sizes in the error", () => {
+		it("if its data does not fit in one journal, and the error gives both sizes", () => {
 			open((market, world) => {
 				const big = market.run(() => market.newDriver({ name: "Big" })) as never;
 				const driver = big as { load(key: string): Result<Profile<{ coins: number; text?: string }>> };
@@ -306,7 +306,7 @@ export = () => {
 		});
 	});
 
-	describe("misuse is thrown before the first write", () => {
+	describe("a misused trade throws before its first write", () => {
 		it("something that is not a profile, or no function", () => {
 			open((market) => {
 				thrownBy(
@@ -449,8 +449,8 @@ export = () => {
 
 	describe("rule 5.5: if the journal disappears before the decision, the records determine the outcome", () => {
 		for (const [title, isCommitted] of [
-			["committed, where one has the trade's id", true],
-			["pending, where none has it: absence is no decision", false],
+			["the trade returns committed if a record has its id", true],
+			["the trade returns undecided if no record has its id", false],
 		] as const) {
 			it(title, () => {
 				open((market, world) => {
@@ -500,7 +500,7 @@ export = () => {
 			});
 		});
 
-		it("saves do not slip between its writes", () => {
+		it("a requested save writes nothing until the trade ends", () => {
 			open((market, world) => {
 				market.set(market.a, 150).unwrap();
 				const running = market.begin();
@@ -521,7 +521,7 @@ export = () => {
 			});
 		});
 
-		it("a save that is under way is waited for, and lands first", () => {
+		it("a save that is already in flight finishes before the trade commits", () => {
 			open((market, world) => {
 				market.set(market.a, 150).unwrap();
 				market.fault({ op: "UpdateAsync", key: KEY_A, count: 1, effect: "delay", seconds: 3 });

@@ -4,9 +4,9 @@ import { must } from "../assertions";
 import { STORE } from "../game";
 import { KEYS, sibling, SIDES, USERS, withTraders } from "./traders";
 
-/** Prior faults of two-phase protocols, as far as trades can have them: one spec each, named by the rule it taught. */
+/** Each spec checks one rule that a two-phase commit needs to keep a trade atomic. */
 export = () => {
-	describe("known pitfalls of two-phase commit", () => {
+	describe("the invariants of two-phase commit", () => {
 		it("commit and abort write the same record, and only one of them wins", () => {
 			withTraders((traders, _, world) => {
 				// Between prepares and decision the trader's server stands still, and another one aborts.
@@ -78,7 +78,7 @@ export = () => {
 			});
 		});
 
-		it("giving up never overwrites a decision that may have been stored", () => {
+		it("a commit whose response is lost is never overwritten by an abort", () => {
 			withTraders((traders, _, world) => {
 				traders.fault({ durableOnly: true, nth: 4, count: 1, effect: "loseAnswer" });
 				traders.start();
@@ -127,7 +127,7 @@ export = () => {
 			});
 		});
 
-		it("once a commit is confirmed, every load and later trade finds its id", () => {
+		it("a committed trade's id is stored in both records, so repeating the trade has no effect", () => {
 			withTraders((traders) => {
 				traders.start();
 				traders.answered().unwrap();
@@ -144,7 +144,7 @@ export = () => {
 			});
 		});
 
-		it("every ending cleans up: committed, aborted and cancelled trades leave no journal and no pointer", () => {
+		it("committed and aborted trades both remove their journal", () => {
 			withTraders((traders, _, world) => {
 				traders.start();
 				traders.answered().unwrap();
