@@ -26,7 +26,7 @@ const CASES: ReadonlyArray<readonly [name: string, Case]> = [
 	["waits after a failed request", { purpose: "load", tries: ["no answer"], expected: "wait, through" }],
 	["waits for a held lock", { purpose: "load", tries: [HELD], expected: "wait, through" }],
 	[
-		"takes an orphan at once, but only once",
+		"retries at once to take an orphan lock, but waits if it finds that lock again",
 		{
 			purpose: "load",
 			tries: [
@@ -37,17 +37,20 @@ const CASES: ReadonlyArray<readonly [name: string, Case]> = [
 		},
 	],
 	[
-		"a load aborts a transaction",
+		"a load aborts an undecided transaction",
 		{ purpose: "load", tries: [PENDING], expected: "at once, through aborted, marker aborted" },
 	],
-	["so does a sweep", { purpose: "sweep", tries: [PENDING], expected: "at once, through aborted, marker aborted" }],
-	["a flush waits for it", { purpose: "flush", tries: [PENDING], expected: "wait, through" }],
 	[
-		"a peek ignores it, and writes nothing",
+		"a sweep aborts an undecided transaction",
+		{ purpose: "sweep", tries: [PENDING], expected: "at once, through aborted, marker aborted" },
+	],
+	["a flush waits for an undecided transaction", { purpose: "flush", tries: [PENDING], expected: "wait, through" }],
+	[
+		"a peek treats an undecided transaction as aborted, without writing its marker",
 		{ purpose: "peek", tries: [PENDING], expected: "at once, through aborted" },
 	],
 	[
-		"a load keeps a decision",
+		"a load follows a committed marker",
 		{
 			purpose: "load",
 			tries: [PENDING],
@@ -55,9 +58,12 @@ const CASES: ReadonlyArray<readonly [name: string, Case]> = [
 			expected: "at once, through committed, marker committed",
 		},
 	],
-	["a missing journal is read again", { purpose: "peek", tries: [LOST_TRADE], expected: "at once, through" }],
 	[
-		"and then fails",
+		"a peek retries once if a trade's journal is missing",
+		{ purpose: "peek", tries: [LOST_TRADE], expected: "at once, through" },
+	],
+	[
+		"a peek returns unresolved_transaction if the journal is missing twice",
 		{ purpose: "peek", tries: [LOST_TRADE, LOST_TRADE], expected: "at once, unresolved_transaction" },
 	],
 	[

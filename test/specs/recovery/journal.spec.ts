@@ -73,7 +73,7 @@ export = () => {
 	});
 
 	describe("createJournal, write 1", () => {
-		it("writes where nothing is stored", () => {
+		it("writes the journal if the key is empty", () => {
 			expect(createJournal(undefined, journal()).write).to.be.ok();
 		});
 
@@ -82,13 +82,13 @@ export = () => {
 			expect(keptOf(decision)).to.equal("as it is");
 		});
 
-		it("never writes over anything else", () => {
+		it("never overwrites another journal or any other value", () => {
 			expect(keptOf(createJournal(journal({ Token: "other" }), journal()))).to.equal("missing");
 			expect(keptOf(createJournal("text", journal()))).to.equal("missing");
 		});
 	});
 
-	describe("decideJournal (rule 5.5: it never creates, and a decision stays)", () => {
+	describe("decideJournal (rule 5.5: it never creates a journal, and a decision is final)", () => {
 		it("commits or aborts an undecided journal, and changes nothing else", () => {
 			for (const decision of ["Committed", "Aborted"] as const) {
 				const { write } = decideJournal(journal({ Settled: { A: true } }), "t", decision);

@@ -96,7 +96,7 @@ export = () => {
 			expect(keptOf(prepare(record({ Lock: lock() }, { RefusedTransaction: "j2" })))).to.equal("written");
 		});
 
-		it("writes nothing where the record has seen the id", () => {
+		it("writes nothing if the record already has the trade's id", () => {
 			expect(keptOf(prepare(record({ Lock: lock() }, { TransactionIds: ["x", "id"] })))).to.equal("duplicate");
 		});
 
@@ -108,7 +108,7 @@ export = () => {
 			expect(keptOf(prepare(landed))).to.equal("mine");
 		});
 
-		it("takes an adopted lock over, under the fresh token and turn", () => {
+		it("replaces the lock's token and turn when it adopts a session", () => {
 			const adopts = { jobId: "S1", from: [{ token: "t0", turn: 1 }] };
 			const { write } = prepare(record({ Lock: lock({ Token: "t0" }) }), { token: "t1", turn: 2, adopts });
 			expect(write!.Lock!.Token).to.equal("t1");
@@ -174,7 +174,7 @@ export = () => {
 			expect(write!.Meta.Turn).to.equal(4);
 		});
 
-		it("keeps data and ids without an entry", () => {
+		it("only clears the pointer if there is no committed entry", () => {
 			const { write } = recoverParticipant(free, 1000, { ...request, entry: undefined });
 			expect(textOf(write!.Data)).to.equal(textOf({ n: 1 }));
 			expect(write!.Meta.TransactionIds!.join(",")).to.equal("old");
@@ -246,7 +246,7 @@ export = () => {
 			}
 		});
 
-		it("never counts a record as done that only a newer Baton can read", () => {
+		it("assumes that a record in a newer format still points at the journal", () => {
 			const newer = { ...POINTED, Newer: 1 };
 			expect(keptOf(fencePeer(newer, POINTER, newer))).to.equal("points");
 		});

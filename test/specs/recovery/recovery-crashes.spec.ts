@@ -45,8 +45,8 @@ function loseAnswer(cut: Cut, index: number, follow: Follow): void {
 export = () => {
 	for (const cut of CUTS) {
 		const { title, writes } = cut;
-		describe(`rule 8.1, recovery of a trade interrupted ${title}`, () => {
-			it("makes exactly the expected writes", () => {
+		describe(`rule 8.1, recovery restores the outcome of a trade interrupted ${title}`, () => {
+			it("with exactly the expected writes", () => {
 				withCut(cut, (traders, recoverer) => {
 					const since = traders.world.now();
 					const seen = letIn(traders, recoverer);
@@ -59,14 +59,15 @@ export = () => {
 			// Right before a write is, in the store, right after the one ahead: each such state meets every way to go on.
 			writes.forEach((write, index) => {
 				for (const follow of [AB, APART]) {
-					it(`the server dies right before ${write.title}; then ${follow.title}`, () =>
+					it(`if its server crashes right before ${write.title}; then loading ${follow.title}`, () =>
 						crash(cut, index, "crashBefore", follow));
 				}
 				for (const follow of [BA, TWICE]) {
-					it(`the server dies right after ${write.title}; then ${follow.title}`, () =>
+					it(`if its server crashes right after ${write.title}; then loading ${follow.title}`, () =>
 						crash(cut, index, "crashAfter", follow));
 				}
-				it(`the answer of ${write.title} is lost; then ${AB.title}`, () => loseAnswer(cut, index, AB));
+				it(`if the response to ${write.title} is lost; then loading ${AB.title}`, () =>
+					loseAnswer(cut, index, AB));
 			});
 		});
 	}

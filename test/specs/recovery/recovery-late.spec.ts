@@ -73,16 +73,16 @@ export = () => {
 		cut.writes.forEach((write, index) => {
 			// The locks are those of any load.
 			if (holds(write.title, "lock")) return;
-			describe(`rule 8.1, a trade interrupted ${cut.title}: ${write.title} of its recovery`, () => {
-				it("lands again after every later write", () =>
+			describe(`rule 8.1, a trade interrupted ${cut.title} keeps its outcome if, in recovery, ${write.title}`, () => {
+				it("is applied again after every later write", () =>
 					check(cut, index, "duplicate", upTo(following(cut, index))));
-				it("is late, and lands after its second try and every later write", () =>
+				it("is applied late, after its retry and after every later write", () =>
 					check(cut, index, "landLate", upTo(following(cut, index) + 1)));
 
 				let after = 1;
 				const late = (title: string): void => {
 					const writes = after;
-					it(`lands late, after ${title}`, () => check(cut, index, "landLate", [writes]));
+					it(`is applied late, after ${title}`, () => check(cut, index, "landLate", [writes]));
 				};
 				late("its second try");
 				cut.writes.forEach((later, place) => {

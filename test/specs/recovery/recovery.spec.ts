@@ -176,7 +176,7 @@ export = () => {
 	});
 
 	describe("trade recovery during a load", () => {
-		it("a committed trade is applied with its ids; the journal waits for the peer, whose load removes it", () => {
+		it("a committed trade is applied with its ids, and its journal stays until the peer has loaded", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				plant(world, KEY_A);
@@ -220,7 +220,7 @@ export = () => {
 			});
 		});
 
-		it("a participant that was settled before keeps what it holds (rule 5.6)", () => {
+		it("a participant that the journal lists as settled keeps its stored data (rule 5.6)", () => {
 			play((lobby, world) => {
 				plantJournal(world, { Settled: { [KEY_A]: true } });
 				plant(world, KEY_A);
@@ -228,7 +228,7 @@ export = () => {
 			});
 		});
 
-		it("a journal whose empty Settled was left out is finished all the same", () => {
+		it("a journal without a Settled table is still applied", () => {
 			play((lobby, world) => {
 				plantJournal(world, { Settled: undefined as never });
 				plant(world, KEY_A);
@@ -247,7 +247,7 @@ export = () => {
 			});
 		});
 
-		it("two servers that recover both at once agree", () => {
+		it("two servers that each recover one player at once apply the same outcome", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				plant(world, KEY_A);
@@ -267,7 +267,7 @@ export = () => {
 	describe("recovery respects the same locks as the load", () => {
 		const Lock = { JobId: "elsewhere", Token: "foreign", Turn: 1, Seq: 3, Time: 1767225600 };
 
-		it("a live lock prevents any decision", () => {
+		it("another server's unexpired lock fails the load, and the journal stays undecided", () => {
 			play((lobby, world) => {
 				plantJournal(world, { State: "Preparing" });
 				plant(world, KEY_A, POINTER, { Lock });
@@ -370,7 +370,7 @@ export = () => {
 			});
 		});
 
-		it("a journal that is gone since another server has finished it is no failure (rule 5.6)", () => {
+		it("but the load succeeds if another server finished the trade and removed the journal (rule 5.6)", () => {
 			play((lobby, world) => {
 				plant(world, KEY_A);
 				world.faults.add({
@@ -387,7 +387,7 @@ export = () => {
 		});
 	});
 
-	describe("cleaning up", () => {
+	describe("journal cleanup", () => {
 		it("updates the journal twice, or three times if the peer has already finished", () => {
 			for (const [peerPoints, updates] of [
 				[true, 2],
@@ -404,7 +404,7 @@ export = () => {
 			}
 		});
 
-		it("an acknowledgement that fails leaves a journal behind, nothing else", () => {
+		it("a failed acknowledgement leaves the journal behind, and the load still succeeds", () => {
 			play((lobby, world) => {
 				plantJournal(world);
 				plant(world, KEY_A);
@@ -496,7 +496,7 @@ export = () => {
 			});
 		});
 
-		it("never drops a trade whose journal is there", () => {
+		it("has no effect if the journal exists", () => {
 			play((lobby, world) => {
 				plant(world, KEY_A);
 				plantJournal(world);
@@ -505,7 +505,7 @@ export = () => {
 		});
 	});
 
-	describe("peek covers trade pointers, and writes nothing (rule 6.4)", () => {
+	describe("peek resolves a trade pointer without writing (rule 6.4)", () => {
 		function peeks(change: Partial<Journal> | undefined, coins: number | string): void {
 			play((lobby, world) => {
 				plant(world, KEY_A);
@@ -531,7 +531,7 @@ export = () => {
 			peeks({ Entries: {} }, "unresolved_transaction");
 		});
 
-		it("counts what the journal says only if the record still points at it", () => {
+		it("uses the journal's data only if the record still points at it", () => {
 			play((lobby, world) => {
 				plant(world, KEY_A);
 				plantJournal(world);
@@ -548,7 +548,7 @@ export = () => {
 			});
 		});
 
-		it("a malformed pointer is unresolved, and a failed read of the journal is the backend's error", () => {
+		it("returns unresolved_transaction for a malformed pointer, and the backend's error for a failed read", () => {
 			play((lobby, world) => {
 				plant(world, KEY_A, "text");
 				expect(failureOf(lobby.server.run(() => lobby.driver.peek(KEY_A))).type).to.equal(
@@ -562,11 +562,11 @@ export = () => {
 		});
 	});
 
-	describe("backends", () => {
+	describe("trade recovery on other backends", () => {
 		/** Two acquires and two saves, then the six writes of the trade. */
 		const BEFORE = 4;
 
-		it("Memory, shared by two servers: interrupted after each write", () => {
+		it("Memory: a trade stays atomic if it is interrupted after any write", () => {
 			for (let writes = 0; writes <= 6; writes++) {
 				simulate({ seed: 1 }, (world) => {
 					const shared = new MemoryRecords();
@@ -577,7 +577,7 @@ export = () => {
 			}
 		});
 
-		it("Http, over a server that enforces preconditions: interrupted after each write", () => {
+		it("Http with preconditions enforced: a trade stays atomic if it is interrupted after any write", () => {
 			for (let writes = 0; writes <= 6; writes++) {
 				simulate({ seed: 1 }, (world) => {
 					const api = new RecordServer();
@@ -598,20 +598,23 @@ export = () => {
 		// Studio reaches no web server of its machine.
 		const itReal = start !== undefined ? it : itSKIP;
 
-		itReal("Http over real HTTP, with preconditions enforced: interrupted after each write [long]", () => {
-			for (let writes = 0; writes <= 6; writes++) {
-				const url = start!("enforcing");
-				simulate({ seed: 1 }, (world) => {
-					const http = httpBackend({ url, remove: true });
-					const cut = failing(http, (nth) => nth <= BEFORE + writes);
-					same(
-						tradeOver(world, cut, http),
-						writes < 4 ? "100/100" : "90/110",
-						`the outcome after write ${writes}`,
-					);
-				});
-			}
-		});
+		itReal(
+			"real HTTP with preconditions enforced: a trade stays atomic if interrupted after any write [long]",
+			() => {
+				for (let writes = 0; writes <= 6; writes++) {
+					const url = start!("enforcing");
+					simulate({ seed: 1 }, (world) => {
+						const http = httpBackend({ url, remove: true });
+						const cut = failing(http, (nth) => nth <= BEFORE + writes);
+						same(
+							tradeOver(world, cut, http),
+							writes < 4 ? "100/100" : "90/110",
+							`the outcome after write ${writes}`,
+						);
+					});
+				}
+			},
+		);
 
 		itReal("Http over real HTTP, with preconditions ignored: fails closed, nothing is loaded", () => {
 			const url = start!("ignoring");

@@ -49,7 +49,7 @@ const ALLOWED: ReadonlyArray<readonly [evidence: Pick<Evidence, "kind" | "isSile
 
 export = () => {
 	for (const [name, progress, expected] of STEPS) {
-		it(`rule E18: ${name}`, () => {
+		it(`rule E18: a load, a write and a sweep each choose their next takeover step: ${name}`, () => {
 			const steps = (["load", "write", "sweep"] as const).map((taker) => {
 				const [isOk, step] = pcall(nextStep, { ...progress, taker });
 				return !isOk && isBroken(step) ? "!" : tostring(step);
