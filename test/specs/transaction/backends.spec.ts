@@ -148,7 +148,7 @@ function outcomeAfter(writes: number): string {
 }
 
 export = () => {
-	describe("transactions on other backends, interrupted after each write", () => {
+	describe("a transaction stays atomic on other backends if it is interrupted after any write", () => {
 		it("Memory, shared by two servers", () => {
 			for (let writes = 0; writes <= 5; writes++) {
 				simulate({ seed: 1 }, (world) => {
@@ -184,15 +184,12 @@ export = () => {
 			});
 		}
 
-		itReal(
-			"markers over real HTTP that ignores preconditions: fails closed, aborted, and the profiles go on",
-			() => {
-				const url = start!("ignoring");
-				simulate({ seed: 1 }, (world) => failsClosed(world, httpBackend({ url })));
-			},
-		);
+		itReal("it aborts and leaves the profiles usable if a real HTTP marker store ignores preconditions", () => {
+			const url = start!("ignoring");
+			simulate({ seed: 1 }, (world) => failsClosed(world, httpBackend({ url })));
+		});
 
-		it("markers over a server that ignores preconditions: fails closed, aborted, and the profiles go on", () => {
+		it("it aborts and leaves the profiles usable if the marker store ignores preconditions", () => {
 			simulate({ seed: 1 }, (world) => {
 				const api = new RecordServer({ ignoresIfMatch: true, ignoresIfNoneMatch: true });
 				world.services.web.serve(URL, api.handle);

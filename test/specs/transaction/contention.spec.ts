@@ -22,7 +22,7 @@ function withLine(before: (world: World) => void, body: (hosts: ReadonlyArray<Pa
 }
 
 export = () => {
-	it("20 players of one server all commit, 95 % within 5 s", () => {
+	it("20 players of one server all commit to one lockless key, 95 % within 5 s", () => {
 		const figures = measureCrowd({ servers: 1, players: 20 }, 2);
 		must(figures.committed === 20 && figures.p95 <= 5, textOf(figures));
 	});
@@ -37,7 +37,7 @@ export = () => {
 		must(figures.failed === 0 && figures.longest <= 30 && figures.updates <= 8, textOf(figures));
 	});
 
-	it("a server that locks the key without a pause lets another one's flush and transaction through", () => {
+	it("back-to-back transactions on a key do not starve another server's flush and transaction", () => {
 		simulate({ profile: "live" }, (world) => {
 			const [hog, other] = [1, 2].map((user) => new Payers(world, [user]));
 			const [mine, theirs] = [hog.bank(), other.bank()];
@@ -67,7 +67,7 @@ export = () => {
 		);
 	});
 
-	it("the 50th server that wants one key warns [long]", () => {
+	it("one server warns when 50 servers contend for a key [long]", () => {
 		simulate({}, (world) => {
 			const hosts = table.create(50, 0).map(() => new Payers(world, []));
 			hosts[0].fault({ key: "Bank", op: "UpdateAsync", nth: 2, effect: "delay", stage: "arrive", seconds: 5 });

@@ -56,16 +56,17 @@ function check(cast: ReadonlyArray<Party>, step: Step, effect: Effect, seconds: 
 // Rule 8.1: every write of a transaction lands late, once and twice, at every later step.
 export = () => {
 	const effects: ReadonlyArray<readonly [Effect & Fault["effect"], string] | readonly ["both", string]> = [
-		["landLate", "lands late, after its caller heard an error"],
+		["landLate", "returns an error but is applied later"],
 		["duplicate", "lands a second time"],
-		["both", "lands late, and its second try too"],
+		["both", "and its retry are both applied late"],
 	];
 	for (const [name, cast] of CASTS) {
 		for (const step of stepsOf(cast)) {
 			for (const [effect, how] of effects) {
 				describe(`rule 8.1, ${name}: ${step.title} ${how}`, () => {
 					for (const seconds of LANDS_AFTER)
-						it(`${seconds} s later`, () => check(cast, step, effect, seconds));
+						it(`the transaction stays atomic with a delay of ${seconds} s`, () =>
+							check(cast, step, effect, seconds));
 				});
 			}
 		}

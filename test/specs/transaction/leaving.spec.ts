@@ -84,7 +84,7 @@ export = () => {
 	for (const [name, cast] of CASTS) {
 		for (const step of stepsOf(cast)) {
 			if (step.isLater === true) continue;
-			describe(`rule 7.1, ${name}: the server closes while ${step.title}`, () => {
+			describe(`rule 7.1, ${name}: a shutdown ends in time and keeps the transaction atomic if ${step.title}`, () => {
 				for (const [way] of pairs(WAYS)) {
 					it(`${way}`, () => {
 						for (const after of [0, 0.2, 3]) shutDown(cast, step, way, after);
@@ -94,7 +94,7 @@ export = () => {
 		}
 	}
 
-	describe("one participant leaves at any moment of a transaction [long]", () => {
+	describe("a transaction stays atomic if one participant is released or closed at any moment [long]", () => {
 		for (const [name, cast] of CASTS) {
 			cast.forEach((party, index) => {
 				it(`${name}: ${party.key}`, () => {
@@ -104,7 +104,7 @@ export = () => {
 		}
 	});
 
-	describe("two drivers, one of which closes at any moment", () => {
+	describe("a transaction stays atomic if one of its drivers closes at any moment", () => {
 		for (const store of ["Players", "Guilds", "Market"]) {
 			it(`the driver of ${store} [long]`, () => {
 				atEveryMoment(FIVE, MOMENTS, ({ host }) => host.server.spawn(() => host.driver(store).close()));
@@ -112,7 +112,7 @@ export = () => {
 		}
 	});
 
-	describe("a participant is asked for by another server at any moment [long]", () => {
+	describe("a transaction stays atomic if another server requests a participant at any moment [long]", () => {
 		for (const cast of [TWO_LOCKED, MIXED]) {
 			it(`${cast.map(({ key }) => key).join(" and ")}`, () => {
 				for (const moment of MOMENTS) {

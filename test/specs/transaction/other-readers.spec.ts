@@ -67,7 +67,8 @@ export = () => {
 			describe(`${name}: during ${step.title}`, () => {
 				for (const party of cast) {
 					const what = party.isLockless ? "a load without waiting" : "a lockless write";
-					it(`${what} of ${party.key}`, () => check(cast, step, party));
+					it(`${what} of ${party.key} respects its lock, and the transaction stays atomic`, () =>
+						check(cast, step, party));
 				}
 			});
 		}

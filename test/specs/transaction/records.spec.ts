@@ -29,9 +29,9 @@ export = () => {
 	describe("a transaction's writes of a session-locked record", () => {
 		for (const [title, write] of [
 			["a prepare", prepare],
-			["a write alone", alone],
+			["a single-profile commit", alone],
 		] as const) {
-			it(`rule 6.3: ${title} writes nothing over a foreign Pending or pointer`, () => {
+			it(`rule 6.3: ${title} writes nothing over another commit's Pending or pointer`, () => {
 				expect(keptOf(write(record({ Lock: lock(), Pending: FOREIGN })))).to.equal("unresolved");
 				expect(keptOf(write(record({ Lock: lock() }, { PendingTransaction: POINTER })))).to.equal("unresolved");
 				expect(keptOf(write(record({ Lock: lock() })))).to.equal("written");
@@ -60,11 +60,14 @@ export = () => {
 		const ours = record({ Lock: lock({ Tx: true }) });
 		const writes = [
 			["a prepare", (value: unknown) => prepareLockless(value, { ...TX_LOCK, pending: PENDING })],
-			["a write alone", (value: unknown) => writeAloneLockless(value, { ...TX_LOCK, id: "tx", part: PART })],
+			[
+				"a single-profile commit",
+				(value: unknown) => writeAloneLockless(value, { ...TX_LOCK, id: "tx", part: PART }),
+			],
 			["a confirmation", (value: unknown) => confirmLockless(value, TX_LOCK)],
 		] as const;
 		for (const [title, write] of writes) {
-			it(`rule 6.5: ${title} needs the lock, by its token and turn`, () => {
+			it(`rule 6.5: ${title} returns lost unless the lock's token and turn match`, () => {
 				const { Lock } = ours;
 				expect(keptOf(write(record()))).to.equal("lost");
 				expect(keptOf(write(record({ Lock: { ...Lock!, Token: "t2" } })))).to.equal("lost");
@@ -99,7 +102,7 @@ export = () => {
 		});
 	});
 
-	it("I7: a marker is decided once, and a value of another kind is no decision", () => {
+	it("I7: a marker's decision is final, and any other stored value is reported as invalid", () => {
 		for (const outcome of ["committed", "aborted"] as const) {
 			expect(decideMarker(undefined, outcome).write).to.equal(outcome);
 			for (const stored of ["committed", "aborted"] as const) {

@@ -18,7 +18,7 @@ function addOne({ profiles }: Parties, count = profiles.size()): Result<Transact
 }
 
 export = () => {
-	describe("rule 6.2, I14: many transactions in a row over the same profiles leave nothing that grows", () => {
+	describe("rule 6.2, I14: repeated transactions accumulate no markers, Pending fields or ids", () => {
 		for (const [name, cast] of CASTS) {
 			it(name, () => {
 				withParties(cast, (parties, [fresh], world) => {
@@ -46,7 +46,7 @@ export = () => {
 		}
 	});
 
-	describe("rule 0.2: user ids and metadata go with every write of a transaction", () => {
+	describe("rule 0.2: every write of a transaction keeps the key's user ids and metadata", () => {
 		for (const changed of [0, 1, 5]) {
 			it(`in a transaction that changes ${changed} of five profiles`, () => {
 				withParties(FIVE, (parties, _fresh, world) => {
@@ -105,7 +105,7 @@ export = () => {
 	});
 
 	describe("errors and nested calls in a transaction", () => {
-		it("a BatonError of the game's is thrown as it is", () => {
+		it("a BatonError that the game's function throws is rethrown unchanged", () => {
 			withParties(MIXED, (parties) => {
 				const mine = new BatonError("not_found", "my own");
 				const thrown = parties.host.server.run(() => {
@@ -118,7 +118,7 @@ export = () => {
 			});
 		});
 
-		it("one profile twice: same_profile, as with trade, and the function does not run", () => {
+		it("passing a profile twice returns same_profile, and the function does not run", () => {
 			withParties(MIXED, ({ host, profiles }) => {
 				for (const [profile] of [profiles, [profiles[1]]]) {
 					const answer = host.server.run(() => transaction([profile, profile], () => error("it ran")));
@@ -127,7 +127,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction inside one over the same profiles is busy, and the outer one goes on", () => {
+		it("a nested transaction on the same profiles returns busy, and the outer one commits", () => {
 			withParties(MIXED, (parties) => {
 				const { host, profiles } = parties;
 				let inner: Result<TransactionOutcome> | undefined;

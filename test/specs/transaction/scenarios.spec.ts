@@ -99,7 +99,7 @@ export = () => {
 			"duplicate",
 		];
 		for (const effect of effects) {
-			it(`each applies once, in its order, none lost (${effect})`, () => {
+			it(`each is applied exactly once and in order (${effect})`, () => {
 				withParties(MIXED, (parties, [fresh], world) => {
 					const [, guild] = MIXED;
 					const { store, key } = guild;
@@ -138,7 +138,7 @@ export = () => {
 		}
 	});
 
-	describe("transforms run three times on different bases: the result equals one application", () => {
+	describe("a transaction is applied once even if UpdateAsync reruns a write's transform", () => {
 		for (const [name, cast] of CASTS) {
 			for (const step of stepsOf(cast)) {
 				if (step.where.op === "RemoveAsync") continue;
@@ -168,7 +168,7 @@ export = () => {
 	describe("if the marker write has an unknown outcome, participants block until a retry succeeds", () => {
 		for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
 			for (const [name, cast] of CASTS) {
-				it(`${name}, ${effect}: undecided, no changes meanwhile, committed once it answers`, () => {
+				it(`${name}, ${effect}: saves and transactions return undecided until the retry commits`, () => {
 					withParties(cast, (parties, [fresh], world) => {
 						const outage = parties.fault({ ...SILENT_MARKER, effect, lands: true });
 						parties.start();
@@ -233,7 +233,7 @@ export = () => {
 		}
 	});
 
-	it("a takeover between prepare and decision resolves before the data is shown; the old coordinator's commit loses", () => {
+	it("a takeover between prepare and decision aborts the transaction, and a late commit has no effect", () => {
 		withParties(TWO_LOCKED, (parties, [fresh], world) => {
 			const [a] = TWO_LOCKED;
 			parties.fault({ ...SILENT_MARKER, durableOnly: true, count: 1, effect: "landLate", seconds: 40 });

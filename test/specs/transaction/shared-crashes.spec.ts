@@ -23,7 +23,7 @@ function flush(host: Payers) {
 }
 
 export = () => {
-	it(`a shared commit of three makes ${WRITES} writes`, () => {
+	it(`a shared commit of three transactions makes ${WRITES} writes`, () => {
 		withPayers((host) => {
 			const beyond = host.world.faults.add({
 				service: "DataStore",
@@ -41,7 +41,7 @@ export = () => {
 		for (const effect of ["crashBefore", "crashAfter"] as const) {
 			const stored = effect === "crashAfter" ? nth : nth - 1;
 			for (const build of ["today", "70559e7"] as const) {
-				it(`rules 6.8 and 6.9: ${effect} write ${nth}, then a server of ${build}: all or none, each id once`, () => {
+				it(`rules 6.8 and 6.9: ${effect} write ${nth}: a server of ${build} applies all payments or none, once per id`, () => {
 					for (const hasIds of [false, true]) {
 						withPayers((host, world) => {
 							world.faults.add({ ...where, server: host.server, effect });

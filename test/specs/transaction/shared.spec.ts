@@ -30,7 +30,7 @@ export = () => {
 		});
 
 		for (const odd of ALL) {
-			it(`number ${odd + 1} cancels, throws or sets bad data, and no other is affected`, () => {
+			it(`still commit if number ${odd + 1} of three cancels, throws or sets invalid data`, () => {
 				for (const word of ["cancelled", "threw mine", "aborted:invalid_data"]) {
 					withPayers((host) => {
 						for (const index of ALL) {
@@ -134,7 +134,7 @@ export = () => {
 
 	describe("rule 6.9: the key remembers every id of a shared commit", () => {
 		for (const isAlone of [false, true]) {
-			it(`within the commit, and for other players on other servers (the key alone: ${isAlone})`, () => {
+			it(`so a repeated id has no effect, in that commit or on another server (the key alone: ${isAlone})`, () => {
 				withPayers((host, world) => {
 					["a", "b", "a"].forEach((id, index) => host.deposit(isAlone ? undefined : index, { id }));
 					expect(host.answers()).to.equal("committed committed committed");
@@ -151,7 +151,7 @@ export = () => {
 			});
 		}
 
-		it("a write whose id was pushed out before its retry is undecided, not aborted", () => {
+		it("a write returns undecided if 200 newer ids evict its own before its retry", () => {
 			withPayers((host, world) => {
 				const other = new Payers(world, []);
 				host.fault({ key: "Bank", durableOnly: true, nth: 2, count: 1, effect: "loseAnswer" });
@@ -171,7 +171,7 @@ export = () => {
 	});
 
 	describe("rule 6.8: when a shared commit fails", () => {
-		it("no function runs twice: all that have run are aborted, and a repeated id gets its turn", () => {
+		it("members that have run abort without a rerun, and a skipped duplicate id runs afterwards", () => {
 			withPayers((host) => {
 				host.fault({ key: "Player_2", op: "UpdateAsync", effect: "failBefore" });
 				const runs = new Array<number>();

@@ -24,7 +24,7 @@ function undecided(
 	});
 }
 
-// "Two-phase protocols" of what others shipped: each rule that the other specs of this folder do not name.
+// The invariants of two-phase commit that the other specs in this folder do not cover.
 export = () => {
 	it("nothing is committed if a participant's prepare throws", () => {
 		withServer({}, (server) => {

@@ -84,7 +84,7 @@ export = () => {
 	});
 
 	for (const cast of [TWO_LOCKED, TWO_LOCKLESS]) {
-		it(`rule 6.4, I12: while nothing is decided, a peek shows ${cast[0].key} and ${cast[1].key} as before`, () => {
+		it(`rule 6.4, I12: peek returns the old data of ${cast[0].key} and ${cast[1].key} until the decision`, () => {
 			withParties(cast, (parties, [fresh]) => {
 				parties.fault({ ...MARKER_WRITE, effect: "failBefore" });
 				expect(failureOf(give(parties)).type).to.equal("undecided");
@@ -199,7 +199,7 @@ export = () => {
 
 	describe("a permanently rejected write aborts the transaction, and leaves the profiles usable", () => {
 		for (const cast of [TWO_LOCKED, MIXED, TWO_LOCKLESS]) {
-			it(`the marker, of ${cast.map(({ key }) => key).join(" and ")}`, () => {
+			it(`the marker write of a transaction on ${cast.map(({ key }) => key).join(" and ")}`, () => {
 				withParties(cast, (parties, [fresh], world) => {
 					const outage = parties.fault({ ...MARKER_WRITE, effect: "failBefore", message: REJECTED });
 					const problem = failureOf(give(parties));

@@ -21,7 +21,7 @@ function waiting(
 
 // While a transaction waits for other servers' locks, nothing of its session-locked profiles is sent.
 export = () => {
-	it("I12: an update that comes while a transaction prepares waits for it, and is not lost", () => {
+	it("I12: an update during a transaction's prepare applies on top of its result", () => {
 		withParties(TWO_LOCKED, (parties, _fresh, world) => {
 			const [{ store, key }] = TWO_LOCKED;
 			parties.fault({ store, key, durableOnly: true, count: 1, effect: "delay", seconds: 3 });
@@ -40,7 +40,7 @@ export = () => {
 	});
 
 	for (const effect of ["failBefore", "landLate"] as const)
-		it(`a transaction waits for another's lock also if its first try has failed (${effect})`, () => {
+		it(`a transaction waits for another's lock even if its first attempt fails (${effect})`, () => {
 			withParties(MIXED, (parties, _fresh, world) => {
 				const { store, key } = MIXED[1];
 				occupy(parties, MIXED[1]);
@@ -64,7 +64,7 @@ export = () => {
 			});
 		});
 
-		it("I4: it is saved when asked for", () => {
+		it("I4: save() stores its data without waiting for the transaction", () => {
 			withParties(MIXED, (parties, _fresh, world) => {
 				const [player] = parties.profiles as ReadonlyArray<Profile<Purse>>;
 				const { server } = parties.host;
@@ -80,7 +80,7 @@ export = () => {
 			});
 		});
 
-		it("rule 7.1: its release ends the transaction, with released, and nothing written", () => {
+		it("rule 7.1: releasing it makes the transaction return released without changing its data", () => {
 			waiting((parties, player, fresh, world, began) => {
 				parties.host.server.run(() => player.release()).unwrap();
 				must(world.now() - began < 5, `it took ${world.now() - began} s`);
