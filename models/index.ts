@@ -11,7 +11,7 @@ import { tails } from "./tails/cases.ts";
 
 export const SUITES: ReadonlyArray<Suite> = [patch, silence, inbox, kept, instant, tails, spill, economy];
 
-/** The checks whose names hold all of the words. */
+/** Returns the checks whose names contain all of the words. */
 export function checksFor(words: ReadonlyArray<string>): Array<Check> {
 	return SUITES.flatMap(checksOf).filter(({ name }) => words.every((word) => name.includes(word)));
 }

@@ -2,7 +2,7 @@ import type { Move } from "../engine/model.ts";
 import { copyOf } from "../engine/values.ts";
 import { type Call, type Errand, type Key, type On, ORIGIN, type Run, type World } from "./state.ts";
 
-/** What a run may make of one request. The game's `decide` may grant or refuse at every run. */
+/** Returns the possible results of adding one request to a run. The game's `decide` may grant or refuse each time. */
 function withRequest(on: On, run: Run, call: Call, id: number, { grantedOn }: Errand): Array<Run> {
 	const { key, replies } = run;
 	const answer = key.answers[id];
@@ -29,7 +29,7 @@ function withRequest(on: On, run: Run, call: Call, id: number, { grantedOn }: Er
 	return [run];
 }
 
-/** Everything that the transform of a call may return for a value of its key. */
+/** Returns every possible result of a call's transform for one value of its key. */
 function runsOf(on: On, world: World, call: Call, key: Key): Array<Run> {
 	const { errands } = world.sessions[call.session]!;
 	const first: Run = { key: copyOf(key), replies: errands.map(() => undefined), grants: [], writes: false };
@@ -53,7 +53,7 @@ export function canLand(world: World, { run, shard }: Call): boolean {
 	return run?.key.seq === world.keys[shard]!.seq;
 }
 
-/** The store lands what a call's last run has returned, or runs its transform. `find` gives the call in any state. */
+/** The store's moves for a call: run its transform, or store its last result. `find` locates the call in any state. */
 export function storeMoves(on: On, world: World, move: Move<World>, name: string, find: (of: World) => Call): void {
 	const call = find(world);
 	const { run: last, shard } = call;
@@ -83,7 +83,7 @@ export function storeMoves(on: On, world: World, move: Move<World>, name: string
 	}
 }
 
-/** What other servers do to a key. Any answer may count as old at any time, so nothing rests on a clock. */
+/** Other servers' writes to a key. A sweep may remove any answer at any time, so safety depends on no clock. */
 export function otherServerMoves(on: On, world: World, move: Move<World>, shard: number): void {
 	const key = world.keys[shard]!;
 	if (world.keys.length > 1 && !key.isSoldOut) {

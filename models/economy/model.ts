@@ -9,7 +9,7 @@ export function economyModel(on: On, budget: Budget): Model<World> {
 		initial: initialOf(budget),
 		moves: (world, move) => moves(on, world, move),
 		tidy(world) {
-			// By X6, a late call can only land what it has returned before its error.
+			// By X6, a failed call's transform does not run again, so only its earlier result can still be stored.
 			world.late = world.late.filter((call) => call.replies === undefined && (!on.over || canLand(world, call)));
 		},
 		judge,
@@ -23,7 +23,7 @@ export function economyModel(on: On, budget: Budget): Model<World> {
 function moves(on: On, world: World, move: Move<World>): void {
 	for (const place of world.sessions.keys()) sessionMoves(on, world, move, place);
 	for (const index of world.late.keys()) {
-		// Nothing may depend on a late call.
+		// A late call may never finish, so reaching the goal must not depend on it.
 		const byLuck: Move<World> = (label, change) => move(label, change);
 		storeMoves(on, world, byLuck, "a late call", (of) => of.late[index]!);
 	}
@@ -34,7 +34,7 @@ function moves(on: On, world: World, move: Move<World>): void {
 	for (const shard of world.keys.keys()) otherServerMoves(on, world, move, shard);
 }
 
-/** The data that count: the stored ones, and the holder's. */
+/** Returns the data that the invariants apply to: the record's, and the lock holder's. */
 function dataOf({ record, sessions }: World): ReadonlyArray<ReadonlyArray<Account>> {
 	return [record, sessions.at(-1)!.data];
 }

@@ -8,7 +8,7 @@ type Act = (what: string, change: (me: Session, next: World) => void, chance?: C
 
 const AFTER_SAVE: Partial<Record<Errand["step"], Errand["step"]>> = { taken: "ask", settled: "forget" };
 
-/** A session learns what a key or the archive says. After a refusal it goes on to the next shard, if there is one. */
+/** Applies a reply from a key or the archive to a session. After a refusal, it tries the next shard, if any. */
 function hear(on: On, world: World, place: number, id: number, heard: Reply): void {
 	const errand = world.sessions[place]!.errands[id]!;
 	const { wasArchived } = errand;
@@ -19,7 +19,7 @@ function hear(on: On, world: World, place: number, id: number, heard: Reply): vo
 	errand.grantedOn = -1;
 }
 
-/** Only the origin takes a payment, and only it may stop asking. */
+/** The moves that only the origin has: taking a payment, and giving up a request. */
 function originMoves(on: On, world: World, act: Act, id: number): void {
 	const { data, errands, call } = world.sessions[ORIGIN]!;
 	const { step, shard, grantedOn } = errands[id]!;
@@ -53,7 +53,7 @@ function settlingMoves(on: On, world: World, act: Act, place: number, id: number
 	});
 }
 
-/** The session lock is taken as given: only the holder's saves land, and in their order. */
+/** The holder's writes. The model assumes a correct session lock: only the holder's saves are stored, in order. */
 function holderMoves(world: World, act: Act): void {
 	const store = (me: Session, next: World): void => {
 		next.record = copyOf(me.data);
@@ -67,7 +67,7 @@ function holderMoves(world: World, act: Act): void {
 	if (world.budget.tails) act("writes a tail", (me, next) => (next.tail = copyOf(me.data)));
 }
 
-/** A session has one call at a time, which carries all that it has for a key. */
+/** A session makes one call at a time, which includes all of its pending work for that key. */
 function callingMoves(on: On, world: World, act: Act, place: number): void {
 	const { errands, call } = world.sessions[place]!;
 	if (call === undefined) {
@@ -97,7 +97,7 @@ function callingMoves(on: On, world: World, act: Act, place: number): void {
 	act("hears an error", fail, "luck");
 }
 
-/** A crash needs no move: a session that has lost the player may never move again. */
+/** The moves of one session. A crash is not a separate move, since a session that lost its lock may simply stop. */
 export function sessionMoves(on: On, world: World, move: Move<World>, place: number): void {
 	const { errands, call } = world.sessions[place]!;
 	const name = place === ORIGIN ? "the origin" : `successor ${place}`;
@@ -112,7 +112,7 @@ export function sessionMoves(on: On, world: World, move: Move<World>, place: num
 	if (call !== undefined) storeMoves(on, world, move, `the call of ${name}`, (of) => of.sessions[place]!.call!);
 }
 
-/** Another server takes the player over, and asks for what is open. MemoryStore may have lost the tail. */
+/** Another server loads the player and resumes the open requests. `hasTail` is false if MemoryStore lost the tail. */
 export function load(on: On, world: World, hasTail: boolean): void {
 	const { tail, record } = world;
 	if (hasTail) world.record = tail!.map((own, id) => (on.together ? own : { ...own, isOpen: record[id]!.isOpen }));

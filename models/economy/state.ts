@@ -6,20 +6,20 @@ export type On = Switches<Switch>;
 /** The session that takes every payment. The later ones are successors. */
 export const ORIGIN = 0;
 
-/** The size of a case, and how often each kind of thing may still happen. */
+/** The size of a case, and how many more times each event may happen. */
 export interface Budget {
 	readonly requests: number;
 	readonly shards: number;
 	/** Another server loads the player. */
 	readonly successors: number;
-	/** A call of a key answers with an error, and may land at any later time. */
+	/** A call returns an error, but its write may be applied at any later time. */
 	errors: number;
 	/** A transform first runs on the key's previous value. */
 	stale?: number;
 	readonly tails?: true;
 }
 
-/** What the player's data say of one request. Lists of these go by the request's id, which is also its time. */
+/** One request's state in the player's data. Lists are indexed by request id, which also serves as its timestamp. */
 export interface Account {
 	isPaid: boolean;
 	isOpen: boolean;
@@ -27,24 +27,24 @@ export interface Account {
 	refunded: number;
 }
 
-/** What a key or the archive has told of a request. `look`: the archive has to tell. */
+/** The reply to a request, from a key or the archive. `look` means that the session must read the archive. */
 export type Reply = "give" | "no" | "look";
 
-/** What a session is doing about one request. */
+/** A session's progress with one request. */
 export interface Errand {
 	/** `taken` and `settled` wait for a save; `ask` and `forget` for a call of the key. */
 	step: "none" | "taken" | "ask" | "look" | "give" | "refund" | "settled" | "forget";
 	shard: number;
-	/** The highest `Seq` on which a run has granted it on that shard, or -1. */
+	/** The highest `Seq` of that shard at which a transform has granted the request, or -1. */
 	grantedOn: number;
-	/** Only without `order`: what the archive had at the load. */
+	/** Only with the switch `order` off: whether the archive had the grant when the session loaded. */
 	wasArchived?: boolean;
 }
 
 /** A shared key, or a shard of a stock. */
 export interface Key {
 	seq: number;
-	/** No id up to this one is decided. */
+	/** The key no longer decides requests with ids up to this one. */
 	floor: number;
 	isSoldOut: boolean;
 	readonly answers: Array<"grant" | "fence" | undefined>;
@@ -52,7 +52,7 @@ export interface Key {
 
 /** What one run of a transform has returned. */
 export interface Run {
-	/** With the `seq` that it has read. */
+	/** The key's new value, still with the `seq` that the transform read. */
 	readonly key: Key;
 	readonly replies: Array<Reply | undefined>;
 	readonly grants: Array<number>;
@@ -65,9 +65,9 @@ export interface Call {
 	readonly shard: number;
 	readonly asked: ReadonlyArray<number>;
 	readonly forgotten: ReadonlyArray<number>;
-	/** Its last run, while that waits to land. */
+	/** The result of its last transform, until that is stored. */
 	run?: Run;
-	/** Set once the store is done with it. */
+	/** Set once the store has finished the call. */
 	replies?: Run["replies"];
 }
 
@@ -80,16 +80,16 @@ export interface Session {
 export interface World extends State {
 	record: Array<Account>;
 	tail?: Array<Account>;
-	/** The last one holds the player. The others run on without knowing it. */
+	/** The last session holds the lock. Earlier ones keep running, unaware that they have lost it. */
 	readonly sessions: Array<Session>;
 	readonly keys: Array<Key>;
 	/** Each key's previous value, while a stale read may happen. */
 	previous: Array<Key | undefined>;
 	readonly archive: Array<boolean>;
-	/** Calls that have answered with an error, and that the store still works on. */
+	/** Calls that returned an error, but that the store may still apply. */
 	late: Array<Call>;
 	readonly budget: Budget;
-	/** For the judge: how often a grant has landed, and what `run` has told the game. */
+	/** Only for checking invariants: how many grants were stored, and what `run` returned to the game. */
 	readonly granted: Array<number>;
 	readonly told: Array<"give" | "refund" | undefined>;
 }

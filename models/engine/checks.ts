@@ -1,6 +1,6 @@
 import { type Case, each, type Finding, type Suite } from "./model.ts";
 
-/** What a check has shown. */
+/** The result of a check. */
 export interface Verdict {
 	readonly isAsExpected: boolean;
 	readonly text: string;
@@ -13,7 +13,7 @@ export interface Check {
 	run(): Verdict;
 }
 
-/** All cases of a suite, and then each of its switches taken away. */
+/** Returns a check for each case of a suite, and one per switch that expects a violation with that switch off. */
 export function checksOf(suite: Suite): Array<Check> {
 	const names = Object.keys(suite.switches);
 	const play = (which: Case, off?: string) => which.run(each(names, (name) => name !== off));

@@ -3,7 +3,7 @@ import { after } from "./search.ts";
 
 const MAX_MOVES = 1000;
 
-/** Gives whole numbers from 0 to below its argument. */
+/** Returns a random integer from 0 to `bound - 1`. */
 export type Random = (bound: number) => number;
 
 export function randomOf(seed: number): Random {

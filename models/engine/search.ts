@@ -1,10 +1,10 @@
 import type { Finding, Model, Result, State } from "./model.ts";
 import { copyOf, fingerprintOf } from "./values.ts";
 
-/** A case that grows beyond this has lost its bounds. */
+/** A search fails beyond this many states, since its case is probably unbounded. */
 const MAX_STATES = 3_000_000;
 
-/** The state after a move, with `violation` set if the move or that state breaks a promise. */
+/** Returns the state after a move, with `violation` set if the move or that state breaks an invariant. */
 export function after<S extends State>(model: Model<S>, state: S, change: (next: S) => void): S {
 	const next = copyOf(state);
 	change(next);
@@ -51,7 +51,7 @@ export function search<S extends State>(model: Model<S>): Result {
 
 	if (finding === undefined && model.goal !== undefined) {
 		const reaching = new Set(goals);
-		// A set's loop also visits what is added meanwhile.
+		// Iterating over a Set also visits the elements that the loop adds.
 		for (const to of reaching) for (const from of sureSources.get(to) ?? []) reaching.add(from);
 		const stuck = ways.findIndex((_, number) => !reaching.has(number));
 		if (stuck >= 0) finding = { violation: model.goal.otherwise, trace: traceTo(stuck) };

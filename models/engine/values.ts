@@ -24,7 +24,7 @@ function mix(hash: number, value: number, factor: number): number {
 const [LOW, HIGH] = [0x9e3779b1, 0x85ebca77];
 const sum = new Int32Array(2);
 
-/** Adds a hash of each value and its path to `sum`, in two lanes. So the order of fields does not matter. */
+/** Adds two 32-bit hashes of each value and its path to `sum`. Addition makes the order of fields irrelevant. */
 function add(value: unknown, low: number, high: number): void {
 	if (value === undefined) return;
 	let own = -1;
@@ -43,7 +43,7 @@ function add(value: unknown, low: number, high: number): void {
 	sum[1]! += mix(high, own, LOW);
 }
 
-/** A hash of 53 bits. Among a million states, two share one with a chance of 1 in 18,000. */
+/** Returns a 53-bit hash. The chance of any collision among a million states is 1 in 18,000. */
 export function fingerprintOf(value: unknown): number {
 	sum.fill(0);
 	add(value, 0x1234567, 0x7654321);
@@ -54,7 +54,7 @@ export function isSame(a: unknown, b: unknown): boolean {
 	return fingerprintOf(a) === fingerprintOf(b);
 }
 
-/** Puts a list whose order means nothing into one order. */
+/** Sorts an unordered list in place, so that equivalent states get the same fingerprint. */
 export function inOneOrder<T>(values: Array<T>): Array<T> {
 	return values.sort((a, b) => fingerprintOf(a) - fingerprintOf(b));
 }

@@ -2,7 +2,7 @@ import type { Move } from "../engine/model.ts";
 import { land } from "./record.ts";
 import type { Answer, Flight, Setup, World, Write } from "./state.ts";
 
-/** Whoever has a write under way. */
+/** A sender or session that can have a write in flight. */
 export interface Caller<W extends Write> {
 	readonly name: string;
 	flightIn(world: World): Flight<W> | undefined;
@@ -14,7 +14,7 @@ export function textOf(write: Write): string {
 	return `${write.kind} #${write.seq} of [${write.data.join()}]`;
 }
 
-/** A write lands and is answered, each in a move of its own. Or its caller hears an error, after or before it lands. */
+/** Applies a write and delivers its response, in separate moves. The caller may get an error instead of either. */
 export function flightMoves<W extends Write>(setup: Setup, world: World, move: Move<World>, caller: Caller<W>): void {
 	const flight = caller.flightIn(world);
 	if (flight === undefined) return;
@@ -37,7 +37,7 @@ export function flightMoves<W extends Write>(setup: Setup, world: World, move: M
 	});
 }
 
-/** Its caller has crashed. */
+/** Turns a crashed caller's unapplied write into a late write, if the budget allows it. */
 export function abandon(world: World, flight: Flight | undefined): void {
 	if (flight === undefined || flight.answer !== undefined || world.budget.late === 0) return;
 	world.budget.late -= 1;

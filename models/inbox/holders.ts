@@ -4,10 +4,10 @@ import type { Answer, Budget, Ids, Session, SessionWrite, Setup, World } from ".
 import { without } from "./state.ts";
 import { recovered, take } from "./view.ts";
 
-/** The effects of the holder's own transactions have numbers from here. */
+/** The first id for the effects of the holder's own transactions, above all message ids. */
 const TRANSACTIONS = 90;
 
-/** All that can happen on a server that has the player, or may get the player. */
+/** The moves of a server that holds the player's lock, or may acquire it. */
 export function holderMoves(setup: Setup, world: World, move: Move<World>, server: number): void {
 	const { isDead, session } = world.servers[server]!;
 	const { budget, record } = world;

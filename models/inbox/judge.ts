@@ -1,14 +1,14 @@
 import type { Setup, World } from "./state.ts";
 import { recovered, take } from "./view.ts";
 
-/** If everything stopped now, what would the next load find? */
+/** Checks the invariants against the data that the next load would find if all servers stopped now. */
 export function judge(setup: Setup, world: World): string | undefined {
 	const memory = recovered(setup, world, undefined);
 	take(setup, memory, world.record.inbox, world.senderMarker ?? "aborted");
 	const { data } = memory;
 	if (world.record.revert === "overwritten") return "an operator's revert is overwritten";
 	if (new Set(data).size < data.length) return "a message counts twice";
-	// What came after the version that an operator has put back is gone with it.
+	// An operator's revert legitimately discards the messages that came after the restored version.
 	if (!world.isReverted && world.acknowledged.some((id) => !data.includes(id)))
 		return "an acknowledged message is lost";
 	if (world.refused.some((id) => data.includes(id))) return "a refused message counts";

@@ -8,8 +8,8 @@ import { senderMoves } from "./senders.ts";
 import { initialOf, type Setup, type World } from "./state.ts";
 
 /**
- * One player's record with its inbox, and all who write it: senders, the server that has the player, and the one that
- * takes over. Not modelled: clocks, migrations, sizes, late acquisitions, and the ids of transactions.
+ * Models one player's record and inbox, with all its writers: senders, the lock holder, and a server that takes over.
+ * Not modelled: clocks, migrations, sizes, late acquisitions, and the ids of transactions.
  */
 export function inboxModel(setup: Setup): Model<World> {
 	return {

@@ -58,9 +58,9 @@ function landSessionWrite(setup: Setup, record: StoredRecord, write: SessionWrit
 	return "ok";
 }
 
-/** Returns the messages that the stored data hold now. */
+/** Stores a write's data, and returns the inbox messages whose effects that data includes. */
 function storeData({ on }: Setup, record: StoredRecord, write: SessionWrite): Ids {
-	// The tempting shortcut: it applies what it finds, and memory hears of that with the answer.
+	// An unsafe design: the transform applies new messages itself, and the session learns of them from the response.
 	if (!on.fixed) write.found = without(freeIn(record.inbox), write.taken);
 	const { found = [] } = write;
 	record.data = [...write.data, ...found];

@@ -16,7 +16,7 @@ export function senderMoves(setup: Setup, world: World, move: Move<World>, sende
 	const act = (label: string, change: (own: Sender, next: World) => void): void =>
 		move(`${name}: ${label}`, (next) => change(next.senders[sender]!, next));
 
-	// A transaction's message is sent bound, and after the commit once more, free.
+	// A transaction sends its message twice: first bound to its marker, and then unbound after the commit.
 	if (flight === undefined && phase !== "bound") {
 		const write: Send = { kind: "send", sender, id, isBound: binds === true && phase === undefined };
 		act(`sends ${id}`, (own) => (own.flight = { write }));

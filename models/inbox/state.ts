@@ -1,31 +1,31 @@
 import type { State, Switches } from "../engine/model.ts";
 import type { Switch } from "./switches.ts";
 
-/** How often each kind of thing may happen. */
+/** How many times each event may happen. */
 export interface Budget {
 	join: number;
 	/** A session reads its inbox. */
 	look: number;
-	/** A write lands, and its answer is lost. */
+	/** A write is applied, but its response is lost. */
 	lose: number;
-	/** A write is not answered, and lands at any later time or never. */
+	/** A write gets no response, and is applied at any later time or never. */
 	late: number;
-	/** Such a write lands twice. */
+	/** A late write is applied twice. */
 	twice: number;
 	crash: number;
-	/** The lock of a server that lives on is taken. */
+	/** Another server takes a running server's lock. */
 	steal: number;
-	/** The player is back after a failed release. */
+	/** The player rejoins after a failed release. */
 	adopt: number;
 	/** A sender gives up, or crashes. */
 	quit: number;
-	/** A write of the lock alone. */
+	/** A lock renewal, which writes no data. */
 	touch: number;
 	transaction: number;
 	/** A server closes in the middle of a transaction. */
 	cut: number;
 	tail: number;
-	/** An operator puts an earlier version back. */
+	/** An operator restores an earlier version. */
 	revert: number;
 }
 
@@ -34,11 +34,11 @@ export interface Scene {
 	/** The messages of each sender. `binds`: its one message is part of a transaction. */
 	readonly senders: ReadonlyArray<{ readonly ids: Ids; readonly binds?: true }>;
 	readonly budget: Partial<Budget>;
-	/** How many messages the inbox takes. */
+	/** The maximum number of messages in the inbox. */
 	readonly capacity?: number;
 	/** Senders share ids, so no order is promised. */
 	readonly isUnordered?: true;
-	/** The first server is of a release that knows no messages. */
+	/** The first server runs a release that does not support messages. */
 	readonly hasOldServer?: true;
 }
 
@@ -46,7 +46,7 @@ export interface Setup extends Scene {
 	readonly on: Switches<Switch>;
 }
 
-/** Messages are numbers. Data are the list of messages whose effect they have, in order. */
+/** A message is modelled as its id, and a player's data as the ordered list of messages applied to it. */
 export type Ids = ReadonlyArray<number>;
 export type Inbox = ReadonlyArray<{ readonly id: number; readonly isBound: boolean }>;
 export type Outcome = "committed" | "aborted";
@@ -58,7 +58,7 @@ export interface StoredRecord {
 	knownIds: Ids;
 	pending?: Ids;
 	releasedToken?: number;
-	/** For the judge: an operator has put it back, and a session from before has written over that. */
+	/** Only for checking invariants: whether an operator's revert is intact, or an earlier session overwrote it. */
 	revert?: "stands" | "overwritten";
 }
 
@@ -72,7 +72,7 @@ export interface Send {
 /** A session's data. */
 export interface View {
 	data: Ids;
-	/** The messages that the data hold and that may still be in the inbox. */
+	/** The messages that are applied to the data, but may still be in the inbox. */
 	taken: Ids;
 	/** Bound messages whose transaction is aborted. */
 	aborted: Ids;
@@ -85,21 +85,21 @@ export interface SessionWrite extends Readonly<View> {
 	readonly token: number;
 	readonly seq: number;
 	readonly answered: number;
-	/** The token that it takes over from. */
+	/** For an adoption: the token of the lock that it replaces. */
 	readonly adopts?: number;
 	readonly decided?: Outcome;
 	/** What a prepare stores as `Pending`. */
 	readonly outcome?: Ids;
-	/** Only without `merge`: the inbox that the session knows. */
+	/** Only with the switch `merge` off: the session's copy of the inbox, which overwrites the stored one. */
 	readonly inbox?: Inbox;
-	/** Only without `fixed`: what the transform has applied by itself. */
+	/** Only with the switch `fixed` off: the messages that the transform applied itself. */
 	found?: Ids;
 }
 
 export type Write = Send | SessionWrite;
 export type Answer = "ok" | "full" | "lost" | "unresolved";
 
-/** A write under way. It has landed once it has an answer. */
+/** A write in flight. `answer` is set once the store has processed it. */
 export interface Flight<W extends Write = Write> {
 	readonly write: W;
 	answer?: Answer;
@@ -110,28 +110,28 @@ export interface Session extends View {
 	knownIds: Ids;
 	readonly inboxAtLoad: Inbox;
 	token: number;
-	/** The numbers of its last write, and of its last answered one. */
+	/** The sequence numbers of its last sent write and its last confirmed write. */
 	sent: number;
 	answered: number;
 	adopts?: number;
 	flight?: Flight<SessionWrite>;
-	/** An inbox that it has read. It may be old when it arrives. */
+	/** The result of an inbox read, which may be stale by the time it is applied. */
 	read?: Inbox;
 	/** Its transaction, which has an outcome once it is prepared. */
 	transaction?: { readonly outcome?: Ids };
 	decided?: Outcome;
 	isLeaving: boolean;
-	/** Its last write was not answered. */
+	/** Its last write got no response. */
 	hasFailed: boolean;
 }
 
 export interface Sender {
-	/** How many of its messages it is through with. */
+	/** The number of messages that it has finished sending. */
 	done: number;
-	/** Of a transaction's message. */
+	/** The progress of a transaction's message. */
 	phase?: "bound" | "committed" | "over";
 	flight?: Flight<Send>;
-	/** An earlier try was not answered. */
+	/** An earlier attempt got no response. */
 	isUnsure: boolean;
 }
 
@@ -145,11 +145,11 @@ export interface World extends State {
 	holderMarker?: Outcome;
 	senderMarker?: Outcome | "removed";
 	tail?: { readonly token: number; readonly seq: number; readonly data: Ids; readonly taken: Ids };
-	/** The version that an operator may put back. */
+	/** The version that an operator may restore. */
 	earlier?: StoredRecord;
 	readonly budget: Budget;
 
-	// What only the judge knows.
+	// The remaining fields are only for checking invariants.
 	acknowledged: Ids;
 	refused: Ids;
 	isReverted?: true;

@@ -2,7 +2,7 @@ import type { Inbox, Session, Setup, View, World } from "./state.ts";
 
 type Memory = View & Pick<Session, "knownIds">;
 
-/** Applies in memory the messages of an inbox that are new to it, in their order. */
+/** Applies an inbox's new messages to the data in memory, in order. */
 export function take({ on }: Setup, memory: Memory, inbox: Inbox, marker: World["senderMarker"]): void {
 	for (const { id, isBound } of inbox) {
 		if ((on.session ? memory.knownIds : memory.taken).includes(id)) continue;
@@ -11,7 +11,7 @@ export function take({ on }: Setup, memory: Memory, inbox: Inbox, marker: World[
 			memory.taken = [...memory.taken, id];
 			memory.knownIds = [...memory.knownIds, id];
 		} else if (marker !== undefined && !memory.aborted.includes(id)) {
-			// A marker that is gone is decided anew, as aborted.
+			// A removed marker counts as aborted, since a reader would recreate it with that outcome.
 			memory.aborted = [...memory.aborted, id];
 		}
 	}

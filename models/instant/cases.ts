@@ -12,7 +12,7 @@ type More = Pick<Setup, "hasQuota" | "handover" | "hasRedoRecords" | "hasOldServ
 function one(name: Name, by: Setup["by"], budget: Budget, { notices, expected, ...more }: More = {}): Case<Switch> {
 	const { handover, ...flags } = more;
 	const design = handover === undefined ? "" : `handover by ${handover}, `;
-	// A handover is tried in place of E13.
+	// The handover design replaces E13, so that rule's switches are off.
 	const off = handover === undefined ? {} : { room: false, spare: false };
 	return {
 		title: `${design}${name} by ${by}; ${textOfBudget({ ...budget, ...flags })}`,
@@ -29,7 +29,7 @@ function both(name: Name, budget: Budget, more: More = {}): Array<Case<Switch>> 
 const TORN = "a gift is torn";
 const NO_MESSAGE = "a transaction counts without its message";
 
-/** With redo records, a late commit must not split a gift either. */
+/** Returns a case with redo records, in which a gift must stay atomic even during a late commit. */
 function redone(name: Name, budget: Budget, more: More = {}): Case<Switch> {
 	return one(name, "marker", { pass: 1, ...budget }, { hasRedoRecords: true, ...more });
 }
@@ -90,14 +90,14 @@ export const instant: Suite<Switch> = {
 		journaled("later", { blind: 1, save: 1, cut: 1 }, { hasOldServers: true }),
 		journaled("onward", { suspect: 1, steal: 1 }, { hasOldServers: true }),
 
-		// In the primary log, the outcome can be lost between two loads, and it does not bind the decision.
+		// The primary log can be lost between two loads, and its outcome can contradict the commit's decision.
 		one("onward", "marker", { cut: 1, loss: 1 }, { handover: "primary", expected: "half a trade" }),
 		one("onward", "journal", { cut: 1 }, { handover: "primary", expected: TORN }),
 		one("sending", "marker", { cut: 1 }, { handover: "primary", expected: NO_MESSAGE }),
-		// No released server takes an id from a tail.
+		// No published release reads a purchase id from a tail.
 		one("buying", "marker", { cut: 1 }, { handover: "primary", expected: "a purchase is granted twice or never" }),
 
-		// The spill is no help in an outage. With a throttled key it saves only a marker's commit between sessions.
+		// The spill fails in an outage. If only a key is throttled, it protects only marker commits without messages.
 		one("onward", "marker", { late: 1, loss: 1, steal: 1 }, { handover: "spill", hasQuota: true }),
 		one("onward", "journal", {}, { handover: "spill", hasQuota: true, expected: TORN }),
 		one("sending", "marker", {}, { handover: "spill", hasQuota: true, expected: NO_MESSAGE }),

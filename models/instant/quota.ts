@@ -2,10 +2,11 @@ import type { Move } from "../engine/model.ts";
 import type { Setup, World } from "./state.ts";
 import type { Player } from "./stories.ts";
 
-// The write quota of A's key, in copies of its record. There is no clock: the minute may end at any moment, or outlast S.
+// The per-minute write quota of A's key, in copies of its record. The model has no clock, so the quota may reset at any
+// moment, or not before S ends.
 
 const QUOTA = 8;
-/** A commit begins with this much room, and messages leave a little more. */
+/** The quota that a commit needs to begin, and the quota that messages must leave unused. */
 const [FOR_COMMIT, SPARE] = [5, 7];
 
 function roomOf(world: World): number {
@@ -24,7 +25,7 @@ export function spend({ hasQuota }: Setup, world: World, player: Player, copies:
 	if (hasQuota && player === "A") world.room = roomOf(world) - copies;
 }
 
-/** What players can do to the quota. */
+/** The moves that use up or reset the quota. */
 export function quotaMoves({ on, hasQuota }: Setup, world: World, move: Move<World>): void {
 	if (!hasQuota) return;
 	const left = on.spare ? SPARE : 0;

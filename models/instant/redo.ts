@@ -5,21 +5,25 @@ import { acknowledge, counts, land, resolve } from "./stores.ts";
 import type { Player } from "./stories.ts";
 import { tailsOf, redoOf } from "./writes.ts";
 
-// Beside its tails, a generation has a redo record: the latest data of all whose commits the backlog has passed. A taker stores
-// those by one transaction, with a marker of its own. Earlier releases ignore the redo record, and know its `Pending`.
+// Besides its tails, a generation has a redo record: the latest data of every late commit's participants. A taker
+// replays it as one transaction with its own marker. Earlier releases ignore the redo record, but resolve its
+// `Pending`.
 
-/** One that waits for long stands for a crashed taker's late write. */
+/** Two suffice: a stalled taker also models a crashed one's late write. */
 const MAX_TAKERS = 2;
 
-/** A number that no write or tail of S reaches. */
+/** A sequence number above that of any write or tail of S. */
 const FENCED = 1000;
 
-/** Whether a server that knows redo records has to see one decided before it loads this player. */
+/** Whether a server that supports redo records must wait for a replay's outcome before it loads this player. */
 export function awaitsRedo({ on }: Setup, { redo, records, verdicts }: World, player: Player): boolean {
 	return on.first && !records[player]!.isFree && redo?.tails[player] !== undefined && !verdicts?.[redo.id];
 }
 
-/** S passes its backlog, has its last generation answered, and ends. `budget.cut` is a close without a redo record. */
+/**
+ * Shuts S down after it has drained its backlog and stored a last generation. `budget.cut` models a shutdown that
+ * leaves no redo record.
+ */
 export function closingMoves(setup: Setup, world: Running, move: Move<Running>): void {
 	if (!setup.hasRedoRecords || world.server.commits.every((commit) => commit === undefined)) return;
 	move("S closes, and leaves its redo record", (next) => close(setup, next, false));
@@ -36,7 +40,7 @@ function close(setup: Setup, world: Running, isAnswered: boolean): void {
 		const { commit, sent } = server.sessions[player];
 		const { decision, shares, isOff } = server.commits[commit!]!;
 		const isSettled = shares.some((share) => share.player === player && share.progress === "settled");
-		// What E10 stores without a redo record.
+		// The data that E10 would store without a redo record.
 		const tail = (isSettled && (decision === "committed" || isOff) ? redo!.tails : tails)[player]!;
 		const write = { kind: on.stay ? "store" : "unlock", player, tail, seq: sent + 1 } as const;
 		if (isAnswered) {

@@ -5,8 +5,8 @@ import { type Budget, initialOf, type On, ORIGINAL, type World } from "./state.t
 import { counts, land } from "./stores.ts";
 
 /**
- * One message of a transaction that has edits on top. The recipient's record may refuse it. Then the sender's keeps it,
- * and any server that meets it there forwards it.
+ * Models one message of a transaction on which later edits depend. If the recipient's record rejects the message, the
+ * sender's record keeps it, and any server that finds it there forwards it.
  */
 export function keptModel(on: On, budget: Budget): Model<World> {
 	return {
@@ -53,7 +53,7 @@ function moves(on: On, world: World, move: Move<World>): void {
 	}
 }
 
-/** How often would the message have arrived, if all that runs stopped now and one more forwarding ran undisturbed? */
+/** Checks that a committed message arrives exactly once if all threads stop now and one more forwarding succeeds. */
 function judge(world: World): string | undefined {
 	const { kept, markers } = world;
 	const delivered = world.arrived + world.inbox.filter((letter) => counts(world, letter)).length;

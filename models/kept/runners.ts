@@ -3,7 +3,7 @@ import { isSame } from "../engine/values.ts";
 import { type On, ORIGINAL, type Runner, type World, type Write } from "./state.ts";
 import { land } from "./stores.ts";
 
-/** The game's transaction. Edits are on top, so it tries each write until that is answered. */
+/** Returns the next write of the game's transaction. Later edits depend on it, so it never gives up a write. */
 function afterOriginal(world: World, runner: Runner): Write["kind"] | undefined {
 	const { kind } = runner.write;
 	if (kind === "bind" || kind === "keep") return "commit";
@@ -11,7 +11,7 @@ function afterOriginal(world: World, runner: Runner): Write["kind"] | undefined 
 	return kind === "free" || kind === "freeKept" ? "remove" : undefined;
 }
 
-/** Forwarding: abort the earlier try, bind, claim, commit, free, drop, and remove the marker. */
+/** Returns a forwarder's next write: abort the earlier attempt, bind, claim, commit, free, drop, remove the marker. */
 function afterForwarding(on: On, world: World, runner: Runner): Write["kind"] | undefined {
 	const { kind, tx } = runner.write;
 	const isCommitted = world.markers[tx] === "committed";
@@ -29,7 +29,7 @@ function afterForwarding(on: On, world: World, runner: Runner): Write["kind"] | 
 	return following[kind];
 }
 
-/** What a forwarder does if a write stays unanswered. */
+/** Returns a forwarder's next write after it gives up on one that got no response. */
 function afterGivingUp(on: On, runner: Runner): Write["kind"] | undefined {
 	const { kind } = runner.write;
 	if (kind === "bind" || kind === "claim") return "withdraw";
@@ -47,7 +47,7 @@ function goOn(world: World, runner: Runner, kind: Write["kind"] | undefined): vo
 	else runner.write = kind === "claim" ? { kind, tx, earlier } : { kind, tx };
 }
 
-/** A server meets the kept message in its sender's record. Several may do so at once. */
+/** Starts a forwarder for the message in the sender's record. Several servers may do so at once. */
 export function startForwarding(on: On, world: World): void {
 	const tx = world.markers.push(undefined) - 1;
 	const earlier = world.kept!.via;
@@ -55,7 +55,7 @@ export function startForwarding(on: On, world: World): void {
 	world.runners.push({ tx, earlier, write: on.transaction ? first : { kind: "send", tx } });
 }
 
-/** A crash needs no move: a runner may never move again. */
+/** The moves of one runner. A crash is not a separate move, since a runner may simply stop. */
 export function runnerMoves(on: On, world: World, move: Move<World>, place: number): void {
 	const { tx, write, isUnsure } = world.runners[place]!;
 	const isOriginal = tx === ORIGINAL;

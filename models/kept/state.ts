@@ -4,33 +4,33 @@ import type { Switch } from "./switches.ts";
 export type On = Switches<Switch>;
 export type Outcome = "committed" | "aborted";
 
-/** The game's own transaction. Those that forward its message have the numbers from 1. */
+/** The number of the game's own transaction. Forwarding transactions are numbered from 1. */
 export const ORIGINAL = 0;
 
-/** How often each kind of thing may happen. */
+/** How many times each event may happen. */
 export interface Budget {
-	/** A server sets out to forward the message. */
+	/** A server starts to forward the message. */
 	tries: number;
-	/** A write lands, and its answer is lost. */
+	/** A write is applied, but its response is lost. */
 	lose: number;
-	/** A write is not answered, and lands at any later time or never. */
+	/** A write gets no response, and is applied at any later time or never. */
 	late: number;
 }
 
 /** A copy of the message in the recipient's inbox. */
 export interface Letter {
 	readonly tx: number;
-	/** It counts only if the marker of `tx` says committed. */
+	/** If true, the message is delivered only if the marker of `tx` is committed. */
 	isBound: boolean;
 }
 
 export type Write =
-	/** In the recipient's record. `send` is a plain message under the original's id. */
+	/** Writes to the recipient's record. `send` is a plain message with the original's id. */
 	| { readonly kind: "bind" | "free" | "withdraw" | "send"; readonly tx: number }
-	/** In the sender's record. */
+	/** Writes to the sender's record. */
 	| { readonly kind: "keep" | "freeKept" | "drop"; readonly tx: number }
 	| { readonly kind: "claim"; readonly tx: number; readonly earlier?: number }
-	/** Of the marker of `tx`. */
+	/** Writes to the marker of `tx`. */
 	| { readonly kind: "commit" | "abort" | "remove"; readonly tx: number };
 
 /** A thread that runs the original transaction or forwards its message, one write at a time. */
@@ -40,7 +40,7 @@ export interface Runner {
 	write: Write;
 	/** The transaction that the sender's entry named when the runner last saw it. */
 	readonly earlier?: number;
-	/** A try of `write` was not answered. */
+	/** An attempt at `write` got no response. */
 	isUnsure?: true;
 	/** The marker may still be needed. */
 	keepsMarker?: true;
@@ -48,10 +48,10 @@ export interface Runner {
 }
 
 export interface World extends State {
-	/** The entry in the sender's inbox. `via` is the last transaction that has set out to deliver it. */
+	/** The entry in the sender's inbox. `via` is the last forwarding transaction that claimed it. */
 	kept?: { isBound: boolean; via?: number };
 	inbox: Array<Letter>;
-	/** How often the recipient's data have the message's effect. */
+	/** How many times the message was applied to the recipient's data. */
 	arrived: number;
 	/** Whether the recipient's record remembers the original's id. */
 	knowsId?: true;
@@ -59,7 +59,7 @@ export interface World extends State {
 	runners: Array<Runner>;
 	late: Array<Write>;
 	readonly budget: Budget;
-	/** For the judge, since markers are removed. */
+	/** Only for checking invariants: the original transaction committed, even if its marker is now removed. */
 	isCommitted?: true;
 }
 

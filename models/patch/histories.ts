@@ -12,7 +12,7 @@ function valueOf(random: Random, depth: number): Value {
 	return Object.fromEntries(Array.from({ length: random(4) }, () => [nameOf(random), valueOf(random, depth - 1)]));
 }
 
-/** A copy that shares what has not changed. */
+/** Returns a randomly changed copy that shares its unchanged parts with `value`. */
 function changed(random: Random, value: Value | undefined): Value {
 	if (random(4) === 0) return valueOf(random, 2);
 	if (isList(value)) return changedList(random, value);

@@ -1,5 +1,5 @@
-// One patch that turns each of several bases into the data of now. Data are immutable, so parts are compared by reference.
-// Not modelled: the finer patches of form 2.
+// Builds one patch that turns any of several bases into the current data. Data is immutable, so parts are compared by
+// reference. Not modelled: the finer patches of form 2.
 
 export type Value = number | List | Fields;
 export type List = ReadonlyArray<Value>;
@@ -41,7 +41,7 @@ export function patchOf(now: Fields, bases: ReadonlyArray<Fields>): FieldsPatch 
 
 function piecesOf(now: List, bases: ReadonlyArray<List>): Array<Piece> {
 	if (bases.length === 1) return movedPieces(now, bases[0]!);
-	// Only what all bases have at their start, and at their end, can be kept.
+	// Only the prefix and suffix that all bases share can be reused.
 	const shortest = Math.min(now.length, ...bases.map((base) => base.length));
 	const isShared = (place: number): boolean => bases.every((base) => base.at(place) === now.at(place));
 	let [start, end] = [0, 0];
@@ -64,7 +64,7 @@ function movedPieces(now: List, base: List): Array<Piece> {
 	return pieces;
 }
 
-/** Undefined if the patch does not fit the base. */
+/** Returns the patched value, or undefined if the patch does not fit the base. */
 export function applied(base: Value | undefined, patch: Patch): Value | undefined {
 	if ("pieces" in patch) {
 		if (!isList(base)) return undefined;

@@ -6,8 +6,8 @@ import { type Switch, SWITCHES } from "./switches.ts";
 import { waiterMoves } from "./waiter.ts";
 
 /**
- * The proof that a server has stopped. S holds a lock and may crash. X, perhaps just started, judges S by its heartbeats.
- * MemoryStore may refuse the writes of S for any time, lose everything, or lose that heartbeat alone.
+ * Models the proof that a server has stopped. S holds a lock and may crash. X, which may have just started, watches its
+ * heartbeats. MemoryStore may reject the writes of S for any duration, lose everything, or lose only that heartbeat.
  */
 function silenceModel(on: On, isFull = false): Model<World> {
 	return {

@@ -1,7 +1,7 @@
 import type { Move } from "../engine/model.ts";
 import { BEAT_TICKS, LIFE_TICKS, type On, type World } from "./state.ts";
 
-/** S withdraws its flag between these ages of its last answered heartbeat. */
+/** S clears its `Presence` flag when its last confirmed heartbeat is between these ages. */
 const [MAY_WITHDRAW, MUST_WITHDRAW] = [12, 22];
 const RETRY_TICKS = 2;
 
@@ -14,7 +14,7 @@ function beatIfDue(world: World): void {
 	if (world.untilBeat > 0) return;
 	world.untilBeat = world.isRefused ? RETRY_TICKS : BEAT_TICKS;
 	if (world.isRefused) return;
-	// Its last heartbeat is gone before its time, so the primary log may be gone too.
+	// The last heartbeat disappeared before it expired, so the primary log may be lost too.
 	if (world.life === 0 && world.age < LIFE_TICKS) world.isPrimaryDue = true;
 	world.age = 0;
 	world.life = LIFE_TICKS;
@@ -49,8 +49,8 @@ export function faultMoves(on: On, world: World, move: Move<World>): void {
 		const mayLoseBeat = world.mayLoseBeat && !world.isFull;
 		set("MemoryStore loses everything", { ...lost, mayLoseAll: false, mayLoseBeat, isCalm: false });
 	}
-	// A known limit: together with refused writes, this costs a living server its lock. Under rule T4.7 that takes a
-	// second loss as well.
+	// A known limit, excluded here: a running server can lose its lock if its heartbeat is lost and its writes are
+	// rejected. Under rule T4.7, that also requires a second loss.
 	if (world.mayLoseBeat && (world.mayRefuse || world.isFull) && world.life > 0) {
 		const left = world.isFull ? { mayLoseAll: false } : { mayRefuse: false };
 		set("MemoryStore loses the heartbeat of S", { ...left, mayLoseBeat: false, life: 0, isCalm: false });

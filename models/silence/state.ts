@@ -6,18 +6,18 @@ export type On = Switches<Switch>;
 // All times are in ticks of half a second.
 
 export const BEAT_TICKS = 6;
-/** The life of a heartbeat in MemoryStore. */
+/** A heartbeat's TTL in MemoryStore. */
 export const LIFE_TICKS = 20;
 
 /** What the waiting server X knows. */
 export interface Watch {
-	/** Since it first read the latest heartbeat. */
+	/** Ticks since X first read the latest heartbeat. */
 	sinceNew: number;
-	/** For how long it has read that same one. */
+	/** Ticks between its first and last read of that heartbeat. */
 	sameFor: number;
-	/** Since it first found none. */
+	/** Ticks since X first found the heartbeat missing. */
 	goneFor?: number;
-	/** Since it has had its proof, from 1. */
+	/** Ticks since X completed its proof, starting at 1. */
 	provedFor?: number;
 }
 
@@ -26,7 +26,7 @@ export interface World extends State {
 	turn: "holder" | "faults" | "waiter" | "over";
 
 	isAlive: boolean;
-	/** Of the last answered heartbeat. */
+	/** The age of the last confirmed heartbeat. */
 	age: number;
 	untilBeat: number;
 	/** MemoryStore refuses the writes of S. */
@@ -35,24 +35,24 @@ export interface World extends State {
 	hasFlag: boolean;
 	isPrimaryDue: boolean;
 
-	/** What is left of the heartbeat's life. */
+	/** The heartbeat's remaining TTL. */
 	life: number;
 	hasPrimary: boolean;
 
 	/** MemoryStore is full, and has no room for a heartbeat of X. */
 	isFull: boolean;
 	watch?: Watch;
-	/** Whether X has read this very heartbeat, and this very primary log. */
+	/** Whether X has read the current heartbeat, and the current primary log. */
 	knowsBeat: boolean;
 	knowsPrimary: boolean;
 
-	// What only the judge knows.
+	// The remaining fields are only for checking invariants.
 	deadFor: number;
-	/** How long after the crash X has met the lock. */
+	/** Ticks from the crash until X found the lock. */
 	joinedAfter: number;
 	/** MemoryStore has had no fault. */
 	isCalm: boolean;
-	/** Which faults are left: refused writes or a lost heartbeat, and the loss of everything. */
+	/** The faults that may still happen: rejected writes, a lost heartbeat, and the loss of everything. */
 	mayRefuse: boolean;
 	mayLoseBeat: boolean;
 	mayLoseAll: boolean;

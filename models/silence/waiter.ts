@@ -4,13 +4,13 @@ import { INITIAL, type On, type Watch, type World } from "./state.ts";
 const MISSED_TICKS = 7;
 const AGAIN_TICKS = 2;
 const UNTOLD_TICKS = 23;
-/** The taking write lands within so many ticks of the proof. */
+/** The takeover write is applied within this many ticks of the proof. */
 const WRITE_TICKS = 3;
-/** Who joins within 3 s of a crash is in 12 s after it. */
+/** A player who joins within 3 s of a crash must have the lock within 12 s of it. */
 const [EARLY_TICKS, PROMISED_TICKS] = [6, 24];
-/** In a full MemoryStore it is 23 s. */
+/** In a full MemoryStore, that limit is 23 s. */
 const PROMISED_FULL_TICKS = 46;
-/** Counters stop here, since nothing tells larger values apart. */
+/** Counters are capped here, since larger values behave the same. */
 const [MAX_AGE, MAX_DEAD] = [30, 60];
 
 function endTick(world: World): void {
@@ -33,7 +33,7 @@ function endTick(world: World): void {
 	}
 }
 
-/** `isOld`: the read is served by an old copy of the map, which lacks the heartbeat. */
+/** X reads the heartbeat. `isOld` means that the read returns a stale copy of the map, which lacks it. */
 function look(on: On, world: World, watch: Watch, isOld: boolean): void {
 	if (world.life > 0 && (!isOld || on.probe)) {
 		if (!world.knowsBeat || !on.number) {
@@ -84,7 +84,7 @@ export function waiterMoves(on: On, { watch, hasFlag, isFull }: World, move: Mov
 		});
 	} else if (watch.provedFor === undefined) {
 		move("X looks, and 0.5 s pass", (next) => pollAndWait(next));
-		// A waiter with a heartbeat notices an old copy by that.
+		// Otherwise X has a heartbeat of its own, by which it detects a stale copy.
 		if (isFull) move("X looks at an old copy, and 0.5 s pass", (next) => pollAndWait(next, true));
 	} else {
 		move("X takes the lock", (next) => take(on, next));

@@ -24,7 +24,7 @@ function putOf({ server, places }: Running, place: PlaceName, { rank, tails }: G
 	return { kind: "put", place, value, makes: place === "primary" && places.primary === undefined };
 }
 
-/** Returns whether S takes the write for stored. */
+/** Handles the response to a log write. Returns whether S considers it stored. */
 function hear({ on }: Setup, world: Running, hasLanded: boolean, { place, value }: Put): boolean {
 	const { server } = world;
 	if (!hasLanded) {
@@ -39,7 +39,7 @@ function hear({ on }: Setup, world: Running, hasLanded: boolean, { place, value 
 	return true;
 }
 
-/** S is free to choose the place of each generation. So every size of data is covered, and every rule of cost. */
+/** S may write each generation to either place, which covers every data size and every policy for choosing. */
 export function generationMoves(setup: Setup, world: Running, move: Move<Running>, place: PlaceName): void {
 	const { on } = setup;
 	const { server } = world;

@@ -2,7 +2,7 @@ import { isSame } from "../engine/values.ts";
 import type { Setup, World } from "./state.ts";
 import { otherOf, type Player } from "./stories.ts";
 
-/** The lock of S has left a record. So these are the data that the player comes back to. */
+/** Checks the data that a player will load, once the record no longer has the lock of S. */
 export function judgeReturn({ story }: Setup, world: World, player: Player): string | undefined {
 	const { records, server, isErased } = world;
 	const isSince = (oldest: number): boolean =>
@@ -24,7 +24,7 @@ export function judge({ isErased, places }: World): string | undefined {
 	return isErased && places.spill?.tails.A ? "an erased player's tail is in the spill" : undefined;
 }
 
-/** The primary log of a server that never had a spill expires by itself. */
+/** Whether S has ended and its logs need no more cleanup. Without a spill, a primary log is left to expire. */
 export function isClearedAway({ server, places, isListed }: World): boolean {
 	return server === undefined && places.spill === undefined && (places.primary === undefined || !isListed);
 }

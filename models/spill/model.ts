@@ -8,9 +8,9 @@ import { PLAYERS } from "./stories.ts";
 import { erasureMoves, loadMoves, sweepMoves } from "./takers.ts";
 
 /**
- * Tails in two places. Server S plays A and B, sends each generation to its primary log or its spill, and crashes or closes.
- * Loads, a sweep and an erasure follow in any order. Not modelled: time, sizes, transactions, messages, adoption, and
- * the list of erased locks: an erasure here always closes the spill.
+ * Models the log in both of its places. Server S hosts A and B, writes each generation to its primary log or its spill,
+ * and crashes or shuts down. Loads, a sweep and an erasure follow in any order. Not modelled: time, sizes,
+ * transactions, messages, adoption, and the list of erased locks: an erasure here always closes the spill.
  */
 export function spillModel(setup: Setup): Model<World> {
 	const goal = { isReached: isClearedAway, otherwise: "something is left for good" };
@@ -39,7 +39,7 @@ function tidy(world: World): void {
 }
 
 function landLate(setup: Setup, world: World, write: Write): void {
-	// A known limit: a write that makes a lost primary log anew lands after the end. That primary log expires by itself.
+	// A known limit: a late write can recreate a lost primary log after S has ended. That log is left to expire.
 	if (land(setup, world, write) && write.kind === "put" && write.makes && world.server === undefined) {
 		world.isExempt = true;
 		world.isListed = false;

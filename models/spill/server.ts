@@ -5,7 +5,7 @@ import type { Opening, Running, SessionWrite, Setup, World } from "./state.ts";
 import { senderOf } from "./stores.ts";
 import { otherOf, type Player, PLAYERS } from "./stories.ts";
 
-/** All that can happen on S. */
+/** The moves of S. */
 export function serverMoves(setup: Setup, world: Running, move: Move<Running>): void {
 	const { on, story } = setup;
 	const { version, sessions, budget, opening } = world.server;

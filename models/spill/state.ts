@@ -2,28 +2,28 @@ import { each, type State, type Switches } from "../engine/model.ts";
 import { type ByPlayer, type Data, type Player, PLAYERS, type Story } from "./stories.ts";
 import type { Switch } from "./switches.ts";
 
-/** How often each thing may happen while S runs. */
+/** How many times each event may happen while S runs. */
 export interface ServerBudget {
 	generations: number;
 	refreshes: number;
 	save: number;
 	release: number;
 	loggedRelease: number;
-	/** A write of a record without a generation. */
+	/** A record is written without first logging a generation. */
 	blind: number;
-	/** Openings of the spill, beside the one that S starts with. */
+	/** S opens the spill, not counting the opening in the initial state. */
 	open: number;
-	/** Somebody closes the spill although S lives. */
+	/** Another server closes the spill while S is running. */
 	doubt: number;
 	/** A generation has a finer patch. */
 	finer: number;
 }
 
-/** How often each other thing may happen. */
+/** How many times each event outside S may happen. */
 export interface Budget {
-	/** A write is not answered, and lands at any later time or never. */
+	/** A write gets no response, and is applied at any later time or never. */
 	late: number;
-	/** Such a write lands twice. */
+	/** A late write is applied twice. */
 	twice: number;
 	/** MemoryStore loses the primary log. */
 	loss: number;
@@ -37,7 +37,7 @@ export interface Options extends Partial<ServerBudget & Budget> {
 	readonly isFresh?: true;
 	/** The primary log is in form 2 from the start. */
 	readonly isTold?: true;
-	/** Loads may be of a release that knows no spill. */
+	/** A loading server may run a release that does not support the spill. */
 	readonly hasOldServers?: true;
 	/** The records are outside DataStores, so a spill is used only once the primary log announces it. */
 	readonly hasOtherBackend?: true;
@@ -83,14 +83,14 @@ export interface Put {
 	readonly kind: "put";
 	readonly place: PlaceName;
 	readonly value: Place;
-	/** It makes a lost primary log anew. */
+	/** True if the write recreates a lost primary log. */
 	readonly makes: boolean;
 }
 
 export interface Taking {
 	readonly kind: "take";
 	readonly player: Player;
-	/** That of the lock as the taker has seen it. */
+	/** The lock's sequence number when the taker read it. */
 	readonly seq?: number;
 	readonly tail?: Tail;
 }
@@ -115,7 +115,7 @@ export interface Cleanup {
 export type Write = Put | Taking | SessionWrite | Opening | Cleanup;
 
 export interface Session {
-	/** The numbers of its last write, and of its last answered one. */
+	/** The sequence numbers of its last sent write and its last confirmed write. */
 	sent: number;
 	answered: number;
 	/** The versions that the record may hold. */
@@ -130,15 +130,15 @@ export interface Session {
 /** The memory of S. */
 export interface Server {
 	version: number;
-	/** The last numbers that it has given to writes and to openings. */
+	/** The last write number and the last opening number that it has used. */
 	writes: number;
 	openings: number;
-	/** The answered opening. */
+	/** The number of the spill's current opening, once that is confirmed. */
 	opening?: number;
 	form: 1 | 2;
-	/** A write of the primary log in form 2 was answered. */
+	/** A write of the primary log in form 2, which announces the spill, is confirmed. */
 	isTold: boolean;
-	/** The version in the newest generation, once that is answered. */
+	/** The data version in the newest generation, once its write is confirmed. */
 	confirmed?: number;
 	lastAnswered: Generation & { readonly place: PlaceName };
 	readonly sessions: ByPlayer<Session>;
@@ -160,23 +160,23 @@ export interface World extends State {
 	/** Undefined once S has ended. */
 	server?: Server;
 	readonly places: Partial<Record<PlaceName, Place>>;
-	/** `seq` is that of the lock of S, and undefined once that is gone. */
+	/** `seq` is the sequence number of the lock of S, or undefined once that lock is gone. */
 	readonly records: ByPlayer<{ data?: Data; seq?: number }>;
 	late: Array<Write>;
 	readonly loads: Partial<ByPlayer<Load>>;
 	sweep?: Sweep;
 	readonly budget: Budget;
 
-	// What only the judge knows.
-	/** The versions that were saved, whose release was logged, and of the last answered generation. */
+	// The remaining fields are only for checking invariants.
+	/** The data versions of the last confirmed save, logged release and generation. */
 	readonly saved: ByPlayer<number>;
 	released: ByPlayer<number>;
 	logged: number;
-	/** Whether both have to come back as of one instant. */
+	/** Whether both players must recover to the same moment. */
 	isOneInstant: boolean;
-	/** Only saves are promised. */
+	/** A known limit applies, so only saved data is guaranteed. */
 	isExempt: boolean;
-	/** The newest generation is an answered one in the spill. */
+	/** The newest generation is confirmed and is in the spill. */
 	isSpilled: boolean;
 	/** Whether a sweep can find the primary log. */
 	isListed: boolean;

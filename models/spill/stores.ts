@@ -16,7 +16,7 @@ export function unlock(setup: Setup, world: World, player: Player): void {
 	world.violation ??= judgeReturn(setup, world, player);
 }
 
-/** Returns whether the store has taken it. */
+/** Applies a write, and returns whether the store accepted it. */
 export function land(setup: Setup, world: World, write: Write): boolean {
 	const { places } = world;
 	switch (write.kind) {
@@ -86,7 +86,7 @@ export function matters(world: World, write: Write): boolean {
 	return !primary.isClosed && (world.budget.loss > 0 || primary.number < write.value.number);
 }
 
-/** Sends the write that `begin` makes. It is answered, or may land late. */
+/** Sends the write that `begin` builds. It either gets a response or may be applied late. */
 export type Send<W> = <T extends Write>(
 	label: string,
 	begin: (next: W) => T,

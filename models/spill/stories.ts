@@ -15,7 +15,7 @@ export const STORIES = {
 	gift: { A: [data(0, 1), data(1, 1), data(1, 0)], B: [data(0, 0), data(0, 0), data(0, 1)] },
 	/** The gift comes first, then B plays alone. */
 	stay: { A: [data(0, 1), data(0, 0), data(0, 0)], B: [data(0, 0), data(0, 1), data(1, 1)] },
-	/** B gives it back, and has no tail any more. */
+	/** A gives the item to B, who returns it and so no longer has a tail. */
 	loan: { A: [data(0, 1), data(0, 0), data(1, 1)], B: [data(0, 0), data(0, 1), data(0, 0)] },
 } satisfies Record<string, Story>;
 

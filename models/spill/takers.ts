@@ -20,7 +20,7 @@ function choose({ on }: Setup, primary: Generation, spill: Generation, player: P
 	return higher.tails[player] ?? (on.noMix ? undefined : lower.tails[player]);
 }
 
-/** No player has to come back, so all of this is luck. */
+/** The moves of a load. None is `sure`, since the player may never rejoin. */
 export function loadMoves(setup: Setup, world: World, move: Move<World>, player: Player): void {
 	const load = world.loads[player];
 	if (load === undefined) return firstLoadMoves(setup, world, move, player);
@@ -59,13 +59,13 @@ function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: P
 	} else if (primary.form === 1) {
 		move(`${player}: an old server closes the primary log`, (next) => {
 			close(setup, next, "primary");
-			// A known limit: it misses a spill that is not announced, and may get only the last save.
+			// A known limit: an old server misses an unannounced spill, and may load only the last save.
 			next.isExempt ||= world.hasFailedOver === true;
 			// It drops a patch that it cannot apply.
 			next.loads[player] = { seq, tail: tail?.isFiner ? undefined : tail };
 		});
 	} else {
-		// A known limit: it cannot read form 2.
+		// A known limit: an old server cannot read form 2.
 		move(`${player}: an old server goes by the lock's age`, (next) => {
 			next.isExempt = true;
 			next.loads[player] = { seq };

@@ -7,8 +7,8 @@ import { PLAYERS } from "./stories.ts";
 import { takerMoves } from "./takers.ts";
 
 /**
- * Tails in the primary log. Server S plays A and B, writes generations and saves, and crashes or logs a release. Other servers
- * take the locks. Not modelled: journals, migrations, and a living server whose primary log is closed.
+ * Models tails in the primary log. Server S hosts A and B, writes generations and saves, and crashes or logs a release.
+ * Other servers take the locks. Not modelled: journals, migrations, and a running server whose primary log is closed.
  */
 export function tailsModel(setup: Setup, budget: Partial<ServerBudget & Budget>): Model<World> {
 	const isOver = ({ loaded }: World): boolean => !setup.story.hasMessage && PLAYERS.every((player) => loaded[player]);

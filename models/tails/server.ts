@@ -5,7 +5,7 @@ import type { Running, Setup, World } from "./state.ts";
 import { senderOf } from "./stores.ts";
 import { PLAYERS } from "./stories.ts";
 
-/** All that can happen on S. */
+/** The moves of S. */
 export function serverMoves(setup: Setup, world: Running, move: Move<Running>): void {
 	const { version, isCommitting, sessions, underWay } = world.server;
 	const step = setup.story.steps[version];

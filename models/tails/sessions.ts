@@ -26,7 +26,7 @@ export function sessionMoves(setup: Setup, world: Running, move: Move<Running>, 
 		spend("save", label, (_, session) => begin(setup, session, { kind: "save", player, version: which }));
 	if (isGone) return;
 
-	// During a transaction too. Baton does not do that, but it would be safe.
+	// The model also logs releases during a transaction. Baton does not, but it would be safe.
 	if (!server.underWay && !loggedRelease && (isLeaving || server.isCommitting)) {
 		spend("loggedRelease", `S logs the release of ${player}`, (next, session) => {
 			if (!isLeaving) session.written = version;
@@ -40,7 +40,7 @@ export function sessionMoves(setup: Setup, world: Running, move: Move<Running>, 
 
 	const mayStart = server.underWay === undefined || !on.alone;
 	const logged = on.ahead ? confirmed : version;
-	// Where nobody else has changed since the newest generation, the data of now need none.
+	// If no other player has changed since the newest generation, the current data can be saved without a new one.
 	const others = story.versions[otherOf(player)];
 	const isLone = mayStart && confirmed !== undefined && isSame(others[confirmed], others[version]);
 	if (!isLeaving && mayStart && logged !== undefined && (logged >= written || !on.after)) {

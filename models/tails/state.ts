@@ -8,24 +8,24 @@ export const [FIRST, ADOPTED] = [1, 50];
 /** How often S may do each thing. `blind` is a save without a generation. */
 export type ServerBudget = Record<"generations" | "save" | "release" | "loggedRelease" | "adopt" | "blind", number>;
 
-/** How often each other thing may happen. */
+/** How many times each event outside S may happen. */
 export interface Budget {
-	/** A write lands, and its answer is lost. */
+	/** A write is applied, but its response is lost. */
 	lose: number;
-	/** A write is not answered, and lands at any later time or never. */
+	/** A write gets no response, and is applied at any later time or never. */
 	late: number;
-	/** Such a write lands twice. */
+	/** A late write is applied twice. */
 	twice: number;
 	/** MemoryStore loses the primary log. */
 	loss: number;
 	/** An operator puts a record's first version back. */
 	revert: number;
-	/** For each player. */
+	/** The number of loads per player. */
 	loads: number;
-	/** The server of a load crashes too. */
+	/** A server that has loaded the player also crashes. */
 	dies: number;
 	giveUp: number;
-	/** A sweep finishes a record. */
+	/** A sweep applies a record's tail and unlocks it. */
 	sweep: number;
 }
 
@@ -51,7 +51,7 @@ export interface Tail {
 	readonly hasConsumed: boolean;
 }
 
-/** The tokens that S gives up. */
+/** The tokens of the locks that S releases. */
 export type LoggedRelease = ReadonlyArray<number>;
 
 export interface Primary {
@@ -80,22 +80,22 @@ export interface SessionWrite extends Lock {
 	readonly kind: "save" | "release" | "prepare";
 	readonly player: Player;
 	readonly version: number;
-	/** The token that it takes over from. */
+	/** For an adoption: the token of the lock that it replaces. */
 	readonly adopts?: number;
 	readonly isLockOnly?: true;
-	/** It adopts a lock whose release is logged, and the player waits for the answer. */
+	/** It adopts a lock whose release is logged, so the player must wait for the response. */
 	readonly isAwaited?: true;
 }
 
 /** What a taker has read. */
 export interface Grounds {
-	/** The lock whose holder it has proved dead. */
+	/** The lock whose holder is proved to have stopped. */
 	proof?: Lock;
 	loggedRelease?: LoggedRelease;
 	tail?: Tail;
 }
 
-/** `take` is a load's. `finish` is a sweep's, and leaves the record free. */
+/** A takeover. A load writes `take`, and a sweep writes `finish`, which leaves the record unlocked. */
 export interface TakingWrite extends Grounds {
 	readonly kind: "take" | "finish";
 	readonly player: Player;
@@ -106,10 +106,10 @@ export type Write = GenerationWrite | SessionWrite | TakingWrite | { readonly ki
 
 export interface Session {
 	token: number;
-	/** The numbers of its last write, and of its last answered one. */
+	/** The sequence numbers of its last sent write and its last confirmed write. */
 	sent: number;
 	answered: number;
-	/** The lock that an unanswered adoption takes over from. */
+	/** The lock that an unconfirmed adoption replaces. */
 	earlier?: Range;
 	/** The versions that the record may hold. */
 	bases: Array<number>;
@@ -127,7 +127,7 @@ export interface Session {
 export interface Server {
 	version: number;
 	generations: number;
-	/** The version in the newest generation, once that is answered. */
+	/** The data version in the newest generation, once its write is confirmed. */
 	confirmed?: number;
 	underWay?: GenerationWrite;
 	isCommitting?: true;
@@ -153,16 +153,16 @@ export interface World extends State {
 	readonly loadsLeft: ByPlayer<number>;
 	readonly budget: Budget;
 
-	// What only the judge knows.
-	/** The versions of the last answered saves, and of the last answered generation. */
+	// The remaining fields are only for checking invariants.
+	/** The data versions of the last confirmed saves and generation. */
 	saved: ByPlayer<number>;
 	logged: number;
-	/** Whether both have to come back as of one instant. */
+	/** Whether both players must recover to the same moment. */
 	isOneInstant: boolean;
-	/** Nothing is promised for this player. */
+	/** A revert or a known limit applies, so this player may lose changes. */
 	readonly isExempt: Partial<ByPlayer<true>>;
 	readonly isAdopted: Partial<ByPlayer<true>>;
-	/** What the first load has found, and what the last later session has stored. */
+	/** The data that the first load found, and the data that a later session stored last. */
 	readonly loaded: Partial<ByPlayer<Data>>;
 	readonly storedLater: Partial<ByPlayer<Data>>;
 }

@@ -28,7 +28,7 @@ export function applyTail({ on }: Setup, record: StoredRecord, { patch, hasConsu
 	if (hasConsumed && on.consumed) record.hasMessage = false;
 }
 
-/** Whether the store would not refuse a write outright. */
+/** Returns false if the store is certain to reject the write. */
 export function canLand({ on }: Setup, world: World, write: Write): boolean {
 	const { primary } = world;
 	if (write.kind === "commit") return world.marker === undefined;
@@ -44,7 +44,7 @@ export function canLand({ on }: Setup, world: World, write: Write): boolean {
 	return releasedToken !== write.token && lock?.token !== write.token;
 }
 
-/** Returns false if the store refuses a write of a session. */
+/** Applies a write. Returns false if the store rejects a session's write or a generation. */
 export function land(setup: Setup, world: World, write: Write): boolean {
 	if (write.kind === "commit") world.marker ??= "committed";
 	else if (write.kind !== "generation" && !("seq" in write)) landTaking(setup, world, write);
@@ -64,7 +64,8 @@ function landSessionWrite({ on, story }: Setup, world: World, write: SessionWrit
 	if (!isLockOnly) record.pending = kind === "prepare" ? version + 1 : undefined;
 	if (kind === "release") free(record, token);
 	else record.lock = { token, seq };
-	// A known limit: S plays on though its release has landed, and nobody looks for the tail of a free record.
+	// A known limit: S continues an adopted session after its release was applied, but a load of an unlocked record
+	// reads no tail.
 	if (kind === "release" && token === FIRST && world.isAdopted[player]) world.isExempt[player] = true;
 }
 
@@ -103,7 +104,7 @@ function landTaking(
 	else record.lock = { token, seq: 0 };
 }
 
-/** Sends a write. It is answered, or lands unanswered, or may land late. */
+/** Sends a write. It gets a response, is applied without one, or may be applied late. */
 export type Send<W> = (
 	label: string,
 	write: Write,

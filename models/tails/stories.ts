@@ -46,7 +46,7 @@ export function otherOf(player: Player): Player {
 	return player === "A" ? "B" : "A";
 }
 
-/** Whether the message still waits beside this version of the data. */
+/** Whether the message is not yet applied in this version of the data. */
 export function messageWaits({ hasMessage, versions }: Story, player: Player, version: number): boolean {
 	return hasMessage === true && player === "A" && versions[player][version]!.messages === 0;
 }

@@ -6,7 +6,7 @@ import type { Player } from "./stories.ts";
 
 const SWEEP_TOKEN = 90;
 
-/** What other servers do with a player's record. The proof that S is dead is the subject of ../silence. */
+/** Other servers' moves on a player's record. ../silence models the proof that S has stopped. */
 export function takerMoves(setup: Setup, world: World, move: Move<World>, player: Player): void {
 	const { lock } = world.records[player];
 	const load = world.loads[player];
@@ -56,7 +56,7 @@ function sweepMoves(setup: Setup, world: World, move: Move<World>, player: Playe
 function pollMove(setup: Setup, world: World, move: Move<World>, player: Player): void {
 	const { lock, pending } = world.records[player];
 	const loggedRelease = world.primary?.loggedReleases[player];
-	// A logged release needs no proof that S is dead, and closes nothing.
+	// A logged release needs no proof that S has stopped, and leaves the primary log open.
 	const isReleaseLogged = givesUp(setup, loggedRelease, lock);
 	if (!isReleaseLogged && world.server !== undefined && isOfS(lock)) return;
 	move(`${player}: reads the ${isReleaseLogged ? "logged release" : "lock"} and the tail`, (next) => {
@@ -69,7 +69,7 @@ function pollMove(setup: Setup, world: World, move: Move<World>, player: Player)
 	});
 }
 
-/** The player tries again, on yet another server. */
+/** Ends a load, and lets the player retry on another server. */
 function endLoad(world: World, player: Player, why: "giveUp" | "dies"): void {
 	world.budget[why] -= 1;
 	world.loads[player] = undefined;
