@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: a cancelled transform and a failed call are told apart", () => {
+		it("distinguishes a cancelled transform from a failed call", () => {
 			for (const cancelReturnsStored of [false, true]) {
 				scene(
 					({ world, backend }) => {
@@ -68,7 +68,7 @@ export = () => {
 			}
 		});
 
-		it("prior fault: user ids and metadata go with every write", () => {
+		it("every write keeps the user ids and metadata", () => {
 			scene(({ backend }) => {
 				backend.update("k", put({ n: 1 }, [7, 8], { team: "red" })).unwrap();
 				backend.update("k", increment).unwrap();
@@ -270,7 +270,7 @@ export = () => {
 			});
 		}
 
-		it("prior fault: GetDataStore threw at require time in an unpublished place", () => {
+		it("returns noAccess instead of throwing in an unpublished place", () => {
 			simulate({ seed: 1 }, (world) => {
 				const server = world.startServer({ isStudio: true, published: false });
 				const backend = dataStoreBackend({ platform: server.platform, store: "Players" });

@@ -67,7 +67,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: user ids and metadata go with every write", () => {
+		it("every write keeps the user ids and metadata", () => {
 			scene(({ backend }) => {
 				backend.update("k", put({ n: 1 }, [7, 8], { team: "red" })).unwrap();
 				backend.update("k", increment).unwrap();

@@ -213,7 +213,7 @@ export = () => {
 		});
 	});
 
-	it("prior fault: a cancelled transform and a failed call are told apart", () => {
+	it("distinguishes a cancelled transform from a failed call", () => {
 		scene((world, s1, s2) => {
 			s1.acquire();
 			expect(outcomeOf(s2.acquire())).to.equal("held");
