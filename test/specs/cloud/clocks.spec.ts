@@ -14,7 +14,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: a wall clock may be wrong and step, forwards and back; the monotonic one and the store's do not", () => {
+		it("a wall clock can be wrong and jump either way, unlike the monotonic clock and the store's", () => {
 			simulate({ startTime: 1000000 }, (world) => {
 				const server = world.startServer({ skew: 3600 });
 				const start = server.platform.clock();

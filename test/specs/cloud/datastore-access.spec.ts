@@ -3,7 +3,7 @@ import { thrownBy } from "../assertions";
 
 export = () => {
 	describe("access to data stores", () => {
-		it("prior fault: GetDataStore throws in an unpublished place", () => {
+		it("GetDataStore throws in an unpublished place", () => {
 			simulate({}, (world) => {
 				const server = world.startServer({ isStudio: true, published: false });
 				thrownBy(

@@ -44,7 +44,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: loseAnswer: the caller hears an error, although it is written", () => {
+		it("loseAnswer: the write is stored, but the caller gets an error", () => {
 			faulty({ effect: "loseAnswer" }, (server, world) => {
 				thrownBy(() => server.run(() => increment(server)));
 				expect(world.store("Coins").get("k")).to.equal(11);
@@ -315,7 +315,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: an outage of so many seconds, then all is well", () => {
+		it("a fault with from and until fails calls only during that interval", () => {
 			onServer({}, (store, server, world) => {
 				world.faults.add({ service: "DataStore", effect: "failBefore", from: 10, until: 50 });
 				const works = (): boolean => pcall(() => store.UpdateAsync("k", () => $tuple(1)))[0];

@@ -43,7 +43,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: clears user ids and metadata that the transform leaves out", () => {
+		it("clears user ids and metadata that the transform leaves out", () => {
 			onServer({}, (store, _server, world) => {
 				store.UpdateAsync("k", () => $tuple(1, [7], { map: "desert" }));
 				store.UpdateAsync("k", () => $tuple(2));
@@ -53,7 +53,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: cancels when the transform returns nil: nothing is written, nothing raised, the answer is nil", () => {
+		it("writes nothing and returns nil without throwing if the transform returns nil", () => {
 			onServer({}, (store, _server, world) => {
 				world.store("Coins").set("k", 5);
 				const before = world.store("Coins").info("k")!.version;

@@ -125,7 +125,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: what cannot be stored is refused, naming the type at the top or the container", () => {
+		it("an unstorable value is rejected with an error that names its type or its container's", () => {
 			const cyclic: Loose = {};
 			cyclic.self = cyclic;
 			const cases: ReadonlyArray<[value: unknown, kind: string]> = [

@@ -61,7 +61,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: waits 30 seconds at most, then the server dies in the middle", () => {
+		it("waits at most 30 seconds, then stops the server even if a callback is still running", () => {
 			withServer({}, (server, world) => {
 				let went = false;
 				server.platform.bindToClose(() => {

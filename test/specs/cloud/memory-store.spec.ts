@@ -195,7 +195,7 @@ export = () => {
 			});
 		});
 
-		// prior fault: the update call to MemoryStore was counted as one unit; it is two
+		// Roblox charges two request units for a MemoryStore update.
 		it("charge a unit a call and two an update, of 1,000 and 120 for each player a minute", () => {
 			const callsUntilThrottled = (call: (map: HashMap) => unknown) => {
 				let accepted = 0;

@@ -22,7 +22,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: a user who rejoins the same server is a new Player, while the old one's handler still waits", () => {
+		it("a user who rejoins is a new Player, even while the old one's PlayerRemoving handler yields", () => {
 			withServer({}, (server, world) => {
 				let saved = false;
 				server.platform.players.PlayerRemoving.Connect(() => {
@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: a player who joined before a handler was connected is found by GetPlayers only", () => {
+		it("a player who joined before a handler was connected is found only by GetPlayers", () => {
 			withServer({}, (server) => {
 				server.join(7);
 				let added = 0;
