@@ -72,7 +72,7 @@ function manyTexts(): object {
 }
 
 export = () => {
-	describe("prior fault: such a value made every later save fail; it never enters the profile", () => {
+	describe("an unstorable value never enters the profile, where it would fail every later save", () => {
 		for (const [what, value, path] of BAD) {
 			it(`${what}: invalid_data with store, key and path; nothing written, the profile keeps its data and stays usable`, () => {
 				scene((profile, lobby, world) => {

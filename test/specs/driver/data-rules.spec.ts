@@ -125,7 +125,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: a failed load left its lock: data that fail it are not handed out, the lock is given back", () => {
+		it("a load whose data fails the check returns no profile and releases its lock", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, { driver: { ...checked } });
 				stored(world, "k", recordWith({ coins: -5 }));
@@ -233,7 +233,7 @@ export = () => {
 		}
 	});
 
-	describe("prior fault: an old server wrote over data that a newer one had migrated; outdated", () => {
+	describe("an old server returns outdated instead of overwriting data that a newer one has migrated", () => {
 		for (const [what, lock] of [
 			["unlocked", undefined],
 			["under a stale lock", { JobId: "gone", Token: "t", Turn: 1, Seq: 0, Time: 0 }],
@@ -287,7 +287,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: a record of the wrong shape was replaced with defaults; refused and kept", () => {
+	describe("a malformed record is rejected and kept, never replaced with defaults", () => {
 		for (const [what, value] of [
 			["a text", "text"],
 			["a number", 7],
@@ -379,7 +379,7 @@ export = () => {
 		}
 	});
 
-	describe("prior fault: metadata and user ids were lost at each save; they go with every write", () => {
+	describe("every write keeps the key's metadata and user ids", () => {
 		it("acquire, autosave, the renewal of a clean lock, save, release, giving back, restoreAt", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, {

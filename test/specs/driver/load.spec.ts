@@ -88,7 +88,7 @@ export = () => {
 			});
 		});
 
-		it("prior fault: no artificial delays: leave here, join there, in the time of two store calls", () => {
+		it("leaving one server and joining another takes only the time of two store calls", () => {
 			play((lobby, world) => {
 				const other = new Game(world).attach();
 				const { player } = lobby.join(7);

@@ -22,7 +22,7 @@ function put(world: World, value: unknown): number {
 const FOREIGN = { JobId: "elsewhere", Token: "t", Turn: 1, Seq: 0, Time: 0 };
 
 export = () => {
-	describe("prior fault: opening an absent player's data for support kicked that player; peek takes nothing", () => {
+	describe("peek takes no lock and kicks no player", () => {
 		it("reads the stored data of a profile that another server has open; no write, no lock, no kick", () => {
 			scene((lobby, world) => {
 				const other = new Game<Bag>(world).attach();

@@ -99,7 +99,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: shutdown waited on the wrong set; it is tested as a whole", () => {
+	describe("a shutdown waits until every profile is saved", () => {
 		for (const order of ORDERS) {
 			for (const deferredSignals of [false, true]) {
 				it(`${order}: everything is saved and released, in parallel (deferred signals: ${deferredSignals})`, () => {
@@ -171,7 +171,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: one failed load made shutdown wait for ever; another library burned the whole 30 s", () => {
+	describe("a shutdown ends as soon as its work is done, even after failed loads", () => {
 		it("an empty server closes after one poll of 0.05 s", () => {
 			play((lobby) => {
 				expect(close(lobby) < 0.05 + 0.1).to.equal(true);
@@ -203,7 +203,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: closing twice threw; it is harmless", () => {
+	describe("closing twice is harmless", () => {
 		it("twice in a row, twice at once, before the shutdown and during it; nothing is written twice", () => {
 			play((lobby, world) => {
 				fill(lobby, 3);
@@ -240,7 +240,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: failing saves at shutdown were retried in a tight loop; they back off inside the 30 s", () => {
+	describe("failing saves at shutdown are retried with backoff, within the 30 s limit", () => {
 		for (const seconds of [3, 12, 22]) {
 			it(`an outage of ${seconds} s in the shutdown loses nothing, at a handful of tries each`, () => {
 				play((lobby, world) => {
@@ -363,7 +363,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: games had no last chance to write before the final save", () => {
+	describe("the game can edit a profile before its final save", () => {
 		it("onReleasing runs on shutdown once, may update, and one that throws or yields holds up nothing", () => {
 			for (const order of ORDERS) {
 				play((lobby) => {

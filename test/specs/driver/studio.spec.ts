@@ -172,7 +172,7 @@ export = () => {
 		}
 	});
 
-	describe("prior fault: the mock was chosen on a live server because its test for Studio was wrong; never", () => {
+	describe("a live server never falls back to in-memory storage", () => {
 		for (const message of WORDINGS) {
 			it(`"${message}" on a live server: the join fails, nothing is kept in memory`, () => {
 				play((lobby, world) => {
@@ -198,7 +198,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: GetDataStore threw at require time in an unpublished place; stores are opened at first use", () => {
+	describe("stores are opened at first use, since GetDataStore throws in an unpublished place", () => {
 		it("making and attaching a driver there throws nothing", () => {
 			playWith({ server: { published: false } }, (_, world) => {
 				world.wait(5);
