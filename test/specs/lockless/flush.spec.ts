@@ -226,7 +226,7 @@ export = () => {
 		});
 	});
 
-	describe("flush: prior fault: an old server wrote over data that a newer one had migrated; lockless keys too", () => {
+	describe("flush: an old server never overwrites a lockless key that a newer one has migrated", () => {
 		const updates = [add(5, 1)];
 
 		it("leaves a newer or foreign format, and what is no record, as they are", () => {
