@@ -51,7 +51,7 @@ export = () => {
 		});
 	});
 
-	describe("prior fault: metadata and user ids were lost at each save", () => {
+	describe("every write keeps the key's metadata and user ids", () => {
 		it("keeps the stored metadata, and the stored user ids where none are given", () => {
 			const change = asTransform(() => ({ write: record() }))(record(), info);
 			expect(change.write !== undefined && change.userIds[0]).to.equal(7);

@@ -10,7 +10,7 @@ function verdict(held: StoredLock | undefined, updatedTime: number | undefined, 
 const proof: StoppedProof = { jobId: "S1", token: "t1", turn: 1, seq: 0, time: 1000 };
 
 export = () => {
-	describe("prior fault: stale was decided by one rule on load and another on save", () => {
+	describe("loads and saves use the same rule to decide whether a lock has expired", () => {
 		it("answers free, mine, and held", () => {
 			expect(verdict(undefined, undefined, claim())).to.equal("free");
 			expect(verdict(lock(), 1000, claim({ token: "t1" }))).to.equal("mine");

@@ -6,7 +6,7 @@ function kindOf(value: unknown): Shape["kind"] {
 }
 
 export = () => {
-	describe("prior fault: a record of the wrong shape was replaced with defaults", () => {
+	describe("a malformed record is distinguished from a missing one, so defaults never replace it", () => {
 		it("tells nothing, a record and something else apart", () => {
 			expect(kindOf(undefined)).to.equal("nothing");
 			expect(kindOf(record())).to.equal("record");

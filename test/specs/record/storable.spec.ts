@@ -26,7 +26,7 @@ class Pet {
 }
 
 export = () => {
-	describe("prior fault: NaN, a function, bad UTF-8 or a mixed table made every later save fail", () => {
+	describe("values that would make every later save fail, such as NaN, bad UTF-8 or a mixed table", () => {
 		it("refuses NaN and infinity, with their place", () => {
 			refused({ coins: 0 / 0 }, "data.coins", "NaN");
 			refused({ pets: [{ age: 1 }, { age: math.huge }] }, "data.pets[1].age", "infinite");
