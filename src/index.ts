@@ -112,7 +112,8 @@ export { HandoffOptions } from "./handoff/serverParts";
 export { MemoryDriver, MemoryDriverOptions, MemoryRead, MemorySet } from "./handoff/memoryDriver";
 export { MessageDriver, MessageDriverOptions, Subscription } from "./handoff/messageDriver";
 export { HandoffDriver } from "./handoff/drivers";
-export { PresenceReading, PresenceStore } from "./handoff/presence";
+export { PresenceReading } from "./handoff/presence";
+export { PresenceStore } from "./handoff/presenceMaps";
 
 // Recovery of interrupted trades.
 export { Recovery, RecoveryReason } from "./recovery/recovery";

@@ -11,8 +11,6 @@ import { Pace } from "../util/pace";
 import { HEARTBEAT, PROOF } from "../util/timing";
 import { Waiter } from "../util/waiter";
 
-export type { PresenceStore };
-
 /** The name of the MemoryStore map that holds every server's heartbeat. */
 export const PRESENCE_MAP = "CKPresence";
 

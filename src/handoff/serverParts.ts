@@ -16,7 +16,8 @@ import { tailsOf } from "./lifeWatch";
 import { Lives } from "./lives";
 import { MemoryDriver, MemoryDriverOptions } from "./memoryDriver";
 import { MessageDriver } from "./messageDriver";
-import { Presence, PRESENCE_MAP, PresenceStore } from "./presence";
+import { Presence, PRESENCE_MAP } from "./presence";
+import { PresenceStore } from "./presenceMaps";
 import { Requests } from "./requests";
 
 /** The options of a `Handoff`. By default it uses Roblox's services. */
