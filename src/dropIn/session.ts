@@ -313,8 +313,10 @@ export class Session implements Scanned {
 			if (this.phase === "active" && !host.isFilling()) this.fill();
 			if (host.isFilling()) return;
 		}
+		// A `Save` during this scan may follow a purchase, and a skim could find its id but not its goods (rule S33).
+		const maySkim = pass >= this.askedPass;
 		// The game may clear an ended session's tables between a scan's first read and its last look.
-		snapshots.take(host, look, this.endedPass === pass, pass < this.askedPass);
+		snapshots.take(host, maySkim ? look : undefined, this.endedPass === pass);
 		if (!this.isActive()) this.endedPass = pass;
 		this.checkOverwrites(snapshots.data);
 		if (this.isScannedAtSaves()) return;

@@ -123,18 +123,16 @@ export class Snapshots {
 
 	/**
 	 * Stages a snapshot, if the tables have changed and can be stored. With `isLate`, it ignores tables that the game
-	 * has cleared, as it does after {@link seal}. `isSaveAsked` means that the game has called `Save` during this scan.
+	 * has cleared, as it does after {@link seal}.
 	 */
-	public take(tables: Tables, look?: LastLook, isLate = false, isSaveAsked = false): void {
+	public take(tables: Tables, look?: LastLook, isLate = false): void {
 		const data = this.mirror.scan(tables.data(), look);
 		// If `Data` cannot be stored, do not stage the other fields either. Otherwise a message or purchase would be
 		// saved as processed without its effect on `Data`.
 		if (this.mirror.isStale || this.isTornDown(data, isLate)) return;
 		const changed = this.changedFields(tables, data);
-		// A skim can find the id of a purchase or message, and miss its goods inside an item. The id is in one of the
-		// other fields, or in `Data` with a `Save` to follow, so read those profiles in full (rule S33).
-		const mayHaveId = changed !== undefined || (isSaveAsked && data !== this.data);
-		if (look?.least !== undefined && mayHaveId) return this.take(tables, undefined, isLate);
+		// Those fields can mark a purchase or message as processed, whose goods a skim may have missed (rule S33).
+		if (changed !== undefined && look?.least !== undefined) return this.take(tables, undefined, isLate);
 		if (data === this.data && changed === undefined && !this.isOutdated) return;
 		this.isOutdated = false;
 		this.data = data;

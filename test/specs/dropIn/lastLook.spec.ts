@@ -150,10 +150,15 @@ export = () => {
 				expectCurrent(ann);
 			}));
 
-		it("only skims after a Save if it finds no change that could be an id", () =>
-			play(({ ann, scan }) => {
-				scan(() => [ann.Data.chest[5].count++, ann.Save()]);
-				same(committed(ann).chest[5].count, 1, "the count");
+		it("has a gift's goods if the id is in another profile, and the game saves both", () =>
+			play(({ ann, bob, scan }) => {
+				scan(() => [
+					bob.Data.bag.push({ count: 1, odd: "purchase" }),
+					ann.Data.chest[5].count++,
+					ann.Save(),
+					bob.Save(),
+				]);
+				expectCurrent(ann, bob);
 			}));
 
 		it("includes a player who joins during it", () =>
