@@ -116,7 +116,7 @@ export class DataDriver<T extends object> {
 		const sessions = {
 			hurry: () => {
 				parts.hurry();
-				parts.planEarlyFlush();
+				parts.lockless.planEarlyFlush();
 			},
 			end: () => parts.endSessions(),
 			list: () => parts.slots.sessions(),
@@ -187,7 +187,7 @@ export class DataDriver<T extends object> {
 		const open = (): Result<Session<T>> => {
 			if (!request.success) return request;
 			this.parts.link.start();
-			return gameCallsOf(this.platform).trackRead(() => this.parts.opener.open(request.value));
+			return gameCallsOf(this.platform).track(() => this.parts.opener.open(request.value), "load");
 		};
 		const loaded = runOutside(this.platform, "driver.load", open, "Load the profile before that call");
 		if (loaded.success) return withDataHint(ok(loaded.value.profile), "load", this.platform);
@@ -346,7 +346,7 @@ export class DataDriver<T extends object> {
 		if (at !== undefined) checkMoment('driver.peek: option "at"', at, this.platform.time(), 3);
 		const named = this.parts.keys.of(key);
 		if (!named.success) return named;
-		return gameCallsOf(this.platform).trackRead(() => this.peekKey(named.value, at, savesFirst));
+		return gameCallsOf(this.platform).track(() => this.peekKey(named.value, at, savesFirst), "read");
 	}
 
 	private peekKey(key: string, at?: number, savesFirst?: boolean): Result<DeepReadonly<T> | undefined> {
@@ -375,7 +375,10 @@ export class DataDriver<T extends object> {
 		}
 		const named = this.parts.keys.of(key);
 		if (!named.success) return named;
-		return gameCallsOf(this.platform).trackRead(() => listVersions(this.parts.context.store, named.value, limit));
+		return gameCallsOf(this.platform).track(
+			() => listVersions(this.parts.context.store, named.value, limit),
+			"read",
+		);
 	}
 
 	/**

@@ -15,7 +15,6 @@ import { KeySlots } from "../session/keySlots";
 import { LockContext } from "../session/lockWait";
 import { Session } from "../session/session";
 import { ForeignWait } from "../sharing/foreignWait";
-import { gameCallsOf } from "../util/gameCalls";
 import { healthMonitorOf } from "../util/healthMonitor";
 import { metricOf } from "../util/metrics";
 import { SchedulerLike } from "../util/scheduler";
@@ -238,19 +237,6 @@ export class DriverParts<T extends object> {
 		this.follower?.close();
 		for (const { writes } of this.slots.sessions()) writes.queue.close();
 		this.lockless.hurry();
-	}
-
-	/**
-	 * Call this when a shutdown begins. Lockless updates are in no log, so it saves them before releases or the game's
-	 * calls can use up the request budget. Without that risk they wait for the final flush, since a large key's write
-	 * quota may not cover two writes from every closing server. Does not yield.
-	 */
-	public planEarlyFlush(): void {
-		const { platform, budget } = this.context.store;
-		const flush = (): void => this.lockless.flush();
-		// Both are deferred, to include the edits with which the game's shutdown code begins.
-		if (budget?.coversReleases(this.lockless.all.size()) === false) platform.task.defer(flush);
-		else gameCallsOf(platform).onceRunning(flush);
 	}
 
 	/** Starts the release of every session, which runs the game's `onReleasing` handlers. Does not yield. */

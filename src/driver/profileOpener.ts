@@ -76,6 +76,9 @@ export class ProfileOpener<T extends object> {
 		const adopted = this.waitForKey(request, started + request.localSeconds);
 		if (!adopted.success) return adopted;
 		if (adopted.value !== undefined) return ok(adopted.value);
+		const shortage =
+			request.isInternal === true || request.player !== undefined ? undefined : this.budgetError(key);
+		if (shortage !== undefined) return err(shortage);
 		const slot = request.isInternal === true ? slots.reserve(key) : this.reserveForGame(key);
 
 		// Take the lock. This includes any handoff, recovery from the holder's log, and finishing of a trade.
@@ -106,6 +109,16 @@ export class ProfileOpener<T extends object> {
 		}
 		session.finishLoad(loaded, idleSeconds);
 		return this.settle(slot, ok(session));
+	}
+
+	/** Returns an error if a closing server cannot spare the two requests for another load and its release. */
+	private budgetError(key: string): BatonError | undefined {
+		const { isClosing, store } = this.parts.context;
+		if (!isClosing || store.budget?.coversReleases(2) !== false) return undefined;
+		const message =
+			`Baton: "${key}" in store "${store.name}" was not loaded, because this server is closing and needs its ` +
+			"remaining request budget for the final saves. Load fewer profiles at shutdown";
+		return new BatonError("profile_closed", message, { store: store.name, key });
 	}
 
 	/** Reserves a key whose profile the game will get, and warns if another copy of Baton has it open. */

@@ -1,3 +1,4 @@
+import { requestBudgetOf } from "../backend/requestBudget";
 import { Handoff, internalsOf } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
 import { Session } from "../session/session";
@@ -170,7 +171,7 @@ export class ServerState {
 		const runInTime = (jobs: ReadonlyArray<() => void>): boolean =>
 			runAll(platform, jobs, began + SHUTDOWN.server - platform.clock());
 		this.phase = { kind: "grace" };
-		gameCallsOf(platform).isClosing = true;
+		gameCallsOf(platform).shutdown = { coversReleases: () => requestBudgetOf(platform).coversReleases() };
 		for (const handler of this.closingHandlers) handler();
 		for (const { sessions } of this.drivers) sessions?.hurry();
 		if (isAwaited && this.drivers.some(({ sessions }) => sessions?.list !== undefined)) {

@@ -83,7 +83,7 @@ export class Records {
 		const cure = "Send afterwards, or directly in the function of TradeAsync";
 		const { platform } = this.driver.library;
 		return followOutside(platform, "A message", cure, () =>
-			gameCallsOf(platform).trackSend(() => this.postNow(key, change)),
+			gameCallsOf(platform).track(() => this.postNow(key, change), "send"),
 		);
 	}
 

@@ -122,7 +122,7 @@ class OpenStock implements Stock<object, unknown> {
 		checkColon(this, OpenStock);
 		const { keys, shards } = this.kind;
 		const { platform } = keys.context.store;
-		return gameCallsOf(platform).trackRead(() => inOwnThread(platform, () => shards.left()));
+		return gameCallsOf(platform).track(() => inOwnThread(platform, () => shards.left()), "read");
 	}
 }
 

@@ -94,7 +94,7 @@ class OpenLeaderboard implements Leaderboard {
 		if (weeksAgo !== 0 && !(this.store.isWeekly && weeksAgo === 1)) {
 			error("Baton: leaderboard.top: weeksAgo must be 0; 1 works only with a weekly leaderboard", 2);
 		}
-		const places = gameCallsOf(this.cache.platform).trackRead(() => this.cache.get(weeksAgo));
+		const places = gameCallsOf(this.cache.platform).track(() => this.cache.get(weeksAgo), "read");
 		return places.success ? ok(places.value.filter((_, place) => place < count)) : places;
 	}
 

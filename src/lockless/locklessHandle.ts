@@ -47,7 +47,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		checkColon(this, LocklessHandle);
 		const closed = this.closedError();
 		if (closed !== undefined) return err(closed);
-		return gameCallsOf(this.shared.context.store.platform).trackRead(() => this.shared.fetch());
+		return gameCallsOf(this.shared.context.store.platform).track(() => this.shared.fetch(), "read");
 	}
 
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<undefined> {

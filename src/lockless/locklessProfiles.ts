@@ -3,6 +3,7 @@ import { ResolverContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { Autosave } from "../session/autosave";
+import { gameCallsOf } from "../util/gameCalls";
 import { logWarning } from "../util/warnings";
 import { LocklessHandle } from "./locklessHandle";
 import { OpenLockless } from "./openLockless";
@@ -60,6 +61,21 @@ export class LocklessProfiles<T extends object> {
 	/** Starts to save every profile's queued updates. Does not yield. */
 	public flush(): void {
 		for (const { queue } of this.all) queue.keepUp();
+	}
+
+	/**
+	 * Call this when a shutdown begins. Lockless updates are in no log, so it saves them early. A key that may be large
+	 * waits for its final flush, unless releases or the game's writes could use up the request budget: its write quota
+	 * may not cover another write from every closing server. Does not yield.
+	 */
+	public planEarlyFlush(): void {
+		const { platform, budget } = this.context.store;
+		// Deferred, to include the edits with which the game's shutdown code begins.
+		platform.task.defer(() => {
+			const isShort = budget?.coversReleases(this.all.size()) === false;
+			for (const profile of this.all) if (isShort || profile.isKnownSmall()) profile.queue.keepUp();
+		});
+		gameCallsOf(platform).onceWriting(() => this.flush());
 	}
 
 	/** Begins to close every profile. Does not yield. */

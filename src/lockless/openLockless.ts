@@ -4,6 +4,7 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { unresolvedTransaction } from "../record/recordErrors";
 import { asTransform, Decided } from "../record/shape";
 import { StoredMeta, StoredRecord } from "../record/types";
+import { COUNTED_BYTES } from "../record/traffic";
 import { KeyMemory } from "../recovery/request";
 import { ResolverContext } from "../recovery/context";
 import { readThrough } from "../recovery/reading";
@@ -11,6 +12,7 @@ import { txTokens } from "../recovery/txLock";
 import { err, ok, Result } from "../result";
 import { PARTICIPANT_CURE } from "../session/openProfile";
 import { discardedBeforeSave } from "../session/profileErrors";
+import { storedBytes } from "../session/keyTraffic";
 import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
 import { saveOutside } from "../util/deciding";
@@ -171,6 +173,11 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 		this.dispatch({ kind: "cut" });
 		this.queue.overtake();
 		this.changeHands();
+	}
+
+	/** Returns true if this server has seen the data, and it is too small to matter to the key's write quota. */
+	public isKnownSmall(): boolean {
+		return this.data !== undefined && storedBytes(this.context, this.data, COUNTED_BYTES) <= COUNTED_BYTES;
 	}
 
 	// For transactions.

@@ -34,7 +34,7 @@ export class OpenMessage<M> implements Message<M> {
 		const { id, waitSeconds = 0 } = options;
 		const send = (): Result<"applied" | "queued"> => this.messenger.send(envelope.value, id, waitSeconds);
 		return followOutside(platform, "message.send", "Send afterwards, or with ctx.send in a transaction", () =>
-			gameCallsOf(platform).trackSend(() => inOwnThread(platform, send)),
+			gameCallsOf(platform).track(() => inOwnThread(platform, send), "send"),
 		);
 	}
 }

@@ -241,7 +241,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		if (this.active) return this.session.reacquire();
 		const { platform } = this.session.context.store;
 		return runOutside(platform, "profile.reacquire", () =>
-			gameCallsOf(platform).trackRead(() => this.session.reacquire()),
+			gameCallsOf(platform).track(() => this.session.reacquire(), "load"),
 		);
 	}
 

@@ -275,8 +275,8 @@ export const SHUTDOWN = {
 	server: DRIVERS + 0.02,
 	/** The longest that the drivers stay open for the game's own shutdown code (rule 7.4). */
 	grace: 10,
-	/** How long they stay open after a send of that code, which may send in parallel and poll for the results. */
-	afterSend: 1,
+	/** How long they stay open after a send or load of that code, which may spawn several and poll for the results. */
+	polling: 1,
 	/** How much of `grace` a shutdown waits for the remaining players to leave. */
 	leavers: 3,
 	/**

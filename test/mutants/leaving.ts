@@ -59,12 +59,23 @@ export const leaving: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a shutdown closes the drivers during a load or read of the game's shutdown code",
 		rules: ["7.4"],
-		breaks: (load) => replace(gameCalls(load), "trackRead", () => (_, call) => call()),
+		breaks: (load) =>
+			replace(
+				gameCalls(load),
+				"track",
+				(track) => (calls, call, kind) =>
+					kind === "load" || kind === "read" ? call() : track(calls, call, kind),
+			),
 	},
 	{
 		name: "a shutdown closes the drivers while the game polls for its sends",
 		rules: ["7.4"],
-		breaks: (load) => replace(gameCalls(load), "trackSend", () => (calls, call) => calls.track(call)),
+		breaks: (load) =>
+			replace(
+				gameCalls(load),
+				"track",
+				(track) => (calls, call, kind) => track(calls, call, kind === "send" ? "write" : kind),
+			),
 	},
 	{
 		name: "a closed driver still sends",

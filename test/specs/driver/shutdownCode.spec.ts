@@ -170,6 +170,43 @@ export = () => {
 		});
 	}
 
+	it("shutdown code can poll for a load in another thread", () => {
+		inArena((arena) => {
+			const { server, driver } = arena.players;
+			arena.close(() => {
+				server.spawn(() => driver.load(REFUNDED));
+				arena.wait(0.9);
+				driver.get(REFUNDED)?.increment("coins", 200);
+			});
+			same(arena.refunded(1), 200, "the winner");
+		});
+	});
+
+	for (const call of ["load", "peek"] as const) {
+		it(`hundreds of ${call}s at shutdown leave the request budget for every release [long]`, () => {
+			const body = (arena: Arena, world: World): void => {
+				const { islands, players } = arena;
+				const plots = table.create(70, 0).map((_, index) => islands.load(`Plot_${index}`));
+				world.wait(120);
+				for (const plot of plots) islands.set(plot, 5);
+				let user = 0;
+				const callAll = (): void => {
+					while (user < 500 && arena.island.active) {
+						if (call === "load") players.driver.load(++user);
+						else players.driver.peek(++user);
+					}
+				};
+				arena.close(() => {
+					for (const _ of $range(1, 20)) players.server.spawn(callAll);
+				});
+				same(plots.filter(({ key }) => islands.coins(key) === 5).size(), 70, "the saved plots");
+				for (const each of $range(1, user))
+					same(players.lock(`Player_${each}`), undefined, `the lock of ${each}`);
+			};
+			inArena(body, { profile: "live" });
+		});
+	}
+
 	it("loops that read or sent before the shutdown do not prolong it, nor do cached reads", () => {
 		inArena((arena, world) => {
 			const { server, driver } = arena.players;
@@ -205,6 +242,7 @@ export = () => {
 					const guild = lobby.run(() => guilds.driver.lockless(GUILD).unwrap());
 					lobby.run(() => guild.increment("coins", 100));
 					profile.onReleasing(() => guild.increment("coins", 1));
+					lobby.server.platform.bindToClose(() => lobby.driver.peek(REFUNDED));
 					lobby.server.spawn(() => lobby.server.shutdown({ order: "closeOnly" }));
 					world.after(0.3, () => lobby.server.leave(player));
 				}
@@ -214,7 +252,7 @@ export = () => {
 		}
 	});
 
-	for (const cause of ["a later call of the game", "a low request budget"]) {
+	for (const cause of ["a later call of the game", "a low request budget", "a fetch of little data"]) {
 		it(`lockless updates are saved during the grace period after ${cause}`, () => {
 			inArena((arena, world) => {
 				const { players, guild } = arena;
@@ -222,6 +260,7 @@ export = () => {
 				players.run(() => guild.increment("coins", 1));
 				const isLow = cause === "a low request budget";
 				if (isLow) rawset(players.server.platform.dataStores, "GetRequestBudgetForRequestType", () => 2);
+				else if (cause === "a fetch of little data") players.run(() => guild.fetch());
 				else world.after(0.3, () => players.start(() => arena.refund.send(REFUNDED, 1)));
 				let early: number | undefined;
 				world.after(0.8, () => (early = arena.guilds.coins(GUILD)));
