@@ -153,6 +153,7 @@ async function main(): Promise<void> {
 
 try {
 	await main();
+	if (process.exitCode === 1) note('✖ The benchmark has failed. Look above for "missed" or "stale table".');
 } catch (error) {
 	note(error instanceof UsageError ? `${error.message}\n\n${USAGE}` : textOf(error));
 	process.exitCode = 1;
