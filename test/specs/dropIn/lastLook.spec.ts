@@ -136,7 +136,7 @@ export = () => {
 
 		it("has a purchase's goods inside an item, if the id is outside Data", () =>
 			play(({ ann, scan }) => {
-				scan(() => [rawset(ann.RobloxMetaData as object, "purchase", 1), ann.Data.chest[5].count++]);
+				scan(() => [rawset(ann.RobloxMetaData, "purchase", 1), ann.Data.chest[5].count++]);
 				expectCurrent(ann);
 			}));
 
