@@ -222,9 +222,11 @@ export class Lobby {
 		const profile = this.driver.profileOf(player);
 		if (profile === undefined) return;
 		const token = tokenOf(profile);
+		// `profileOf` also returns a profile whose release waits for a commit, which cannot be released again.
+		const allowed = profile.active ? "already_loaded" : "released";
 		const released = this.driver.releaseForTeleport(player);
 		if (released.success) this.judgeReleased(profile);
-		else this.expectCalm(profile.key, released.error, ["already_loaded"]);
+		else this.expectCalm(profile.key, released.error, [allowed]);
 		if (released.success && arrive !== undefined) {
 			arrive();
 			return;
