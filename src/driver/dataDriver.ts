@@ -119,6 +119,7 @@ export class DataDriver<T extends object> {
 				parts.lockless.planEarlyFlush();
 			},
 			end: () => parts.endSessions(),
+			refuse: () => (parts.context.isClosed = true),
 			list: () => parts.slots.sessions(),
 		};
 		if (!this.server.enter(place, this.closeBy, sessions)) {

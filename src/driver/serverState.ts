@@ -27,6 +27,8 @@ interface Sessions {
 	readonly hurry: () => void;
 	/** Ends every session, which starts the game's handlers for that. */
 	readonly end: () => void;
+	/** Makes a `DataDriver` refuse loads, sends and lockless edits. A drop-in does so from `end` on. */
+	readonly refuse?: () => void;
 	/** Returns the open sessions of a `DataDriver`. A drop-in has none, since its original ends them at once. */
 	readonly list?: () => ReadonlyArray<ClosingSession>;
 }
@@ -184,6 +186,8 @@ export class ServerState {
 		gameCallsOf(platform).isTooLate = true;
 		// End all sessions first, since the game's handlers may still send, or edit a lockless profile of any driver.
 		for (const { sessions } of this.drivers) sessions?.end();
+		// Closing one driver resumes the game's waiting loads, whose threads must not find another still open.
+		for (const { sessions } of this.drivers) sessions?.refuse?.();
 		const deadline = began + SHUTDOWN.drivers;
 		this.phase = { kind: "closing", deadline };
 		platform.task.delay(deadline - SHUTDOWN.release - platform.clock(), () => {

@@ -294,6 +294,20 @@ export = () => {
 		});
 	}
 
+	it("rule 7.4: after a load that outlasts the 10 s, a newer driver's sends have closed with the edits", () => {
+		inArena((arena) => {
+			const { guilds, island, refund } = arena;
+			arena.islands.set(island, 100);
+			guilds.fault({ key: "Other", effect: "failBefore" });
+			arena.close(() => {
+				guilds.driver.load("Other");
+				island.increment("coins", -100);
+				refund.send(REFUNDED, 100);
+			});
+			same(arena.islands.coins(ISLAND)! + arena.refunded(1), 100, "all coins");
+		});
+	});
+
 	it("rule 7.4: a stuck trade does not keep a lockless pot open after sends have closed", () => {
 		const body = (arena: Arena, world: World): void => {
 			const { players, guild } = arena;
