@@ -105,8 +105,8 @@ export interface DriverOptions<T extends object> {
 	readonly key?: (user: Player) => string;
 	/**
 	 * Seconds between autosaves of a changed profile. Profiles with large changes may be saved sooner. Default: about
-	 * 430 while the write-ahead log protects the changes, otherwise 60. A driver that is not attached also saves every 60
-	 * as far as quotas allow.
+	 * 430 while the write-ahead log protects the changes, otherwise 60. A driver that is not attached also saves every
+	 * minute, as far as quotas allow.
 	 */
 	readonly autosaveSeconds?: number;
 	/** Seconds between writes of a lockless profile's updates. Default: 30. */
