@@ -1,5 +1,6 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { FunctionRun, isAllOrNothing, runsAroundEdit } from "../util/functionRun";
 import { gameCallsOf, SHUTDOWN_CURE } from "../util/gameCalls";
 import { gameLine, UNKNOWN_LINE } from "../util/gameLine";
 import { logWarning } from "../util/warnings";
@@ -8,6 +9,13 @@ import { logWarning } from "../util/warnings";
 const MAX_TOLD = 20;
 /** Rejections without their own warning are summarized after this period. */
 const PERIOD_SECONDS = 30;
+
+/** Returns what a warning says about the functions around a rejected edit. */
+function effectOn(runs: ReadonlyArray<FunctionRun>): string {
+	if (runs.some(isAllOrNothing)) return ". The function around it fails too, because of allOrNothing";
+	if (runs.isEmpty() || runs.some(({ abortedBy }) => abortedBy !== undefined)) return "";
+	return ". To make the function around it fail too, set the driver option allOrNothing";
+}
 
 /** Warns of rejected edits, since few games check the result. No method yields. */
 export class Refusals {
@@ -20,9 +28,11 @@ export class Refusals {
 		private readonly platform: Platform,
 	) {}
 
-	/** Returns `cause`. */
+	/** Also fails the functions around the edit that have `allOrNothing`. Returns `cause`. */
 	public report(cause: BatonError): BatonError {
 		const { told, untold, platform } = this;
+		const runs = runsAroundEdit();
+		for (const run of runs) if (isAllOrNothing(run)) run.rejection ??= cause;
 		if (told.isEmpty()) platform.task.delay(PERIOD_SECONDS, () => this.sumUp());
 		// Ignore the key when deduplicating invalid data, since one mistake affects every player.
 		const kind = cause.type === "invalid_data" ? cause.message.split(`"${cause.key}"`).join("") : cause.message;
@@ -41,7 +51,7 @@ export class Refusals {
 			logWarning(
 				platform,
 				"edit_rejected",
-				`Baton: an edit${place} was rejected, so its change was discarded: ${why}`,
+				`Baton: an edit${place} was rejected, so its change was discarded: ${why}${effectOn(runs)}`,
 				cause,
 			);
 		}

@@ -38,9 +38,15 @@ export interface DriverOptions<T extends object> {
 	 */
 	readonly starter?: Starter<NoInfer<T>>;
 	/**
+	 * Whether an edit, trade, transaction, product, `take` or `decide` fails if an edit inside it is rejected, in any
+	 * driver and even if you handle that result. It then changes nothing. Implies `strict`, and throws beside
+	 * `strict: false`. Recommended for new games. Default: false.
+	 */
+	readonly allOrNothing?: boolean;
+	/**
 	 * Whether a function that makes a provable mistake changes nothing, instead of causing a warning. An edit, trade or
 	 * transaction then throws, and a product is declined. It also makes `profile.data` show an open draft.
-	 * Recommended for new games. Default: false.
+	 * New games should set `allOrNothing`, which includes this. Default: the value of `allOrNothing`.
 	 */
 	readonly strict?: boolean;
 	/**
@@ -237,6 +243,7 @@ const RULES: Rules<DriverOptions<object>> = {
 	scope: (value) => checkName("the scope", value),
 	defaults: isA("table"),
 	starter: isA("table"),
+	allOrNothing: isA("boolean"),
 	strict: isA("boolean"),
 	maxBytes: positiveInteger,
 	check: isA("function"),
@@ -343,6 +350,8 @@ export function readOptions<T extends object>(options: DriverOptions<T>): Driver
 			error(`Baton: DataDriver needs the option "${required}"`, 4);
 		}
 	}
+	if (options.allOrNothing === true && options.strict === false)
+		error('Baton: DataDriver: option "allOrNothing" implies "strict", which is set to false; remove "strict"', 4);
 	if (options.markers === "Memory" && (options.backend ?? "DataStore") !== "Memory") {
 		error('Baton: DataDriver: option "markers" can be "Memory" only if "backend" is "Memory", too', 4);
 	}

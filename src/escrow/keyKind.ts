@@ -2,7 +2,7 @@ import { writableCopy } from "../data/copies";
 import { warnOfIgnoredData } from "../data/slips";
 import { err, ok, Result } from "../result";
 import { edited } from "../session/editing";
-import { runFunction } from "../util/functionRun";
+import { currentRun, runFunction } from "../util/functionRun";
 import { noteCallSite } from "../util/gameLine";
 import { Ran } from "../util/noYield";
 import { resultOf } from "../util/promises";
@@ -34,6 +34,8 @@ export function keyKind(
 		};
 		const shown = gate.forGame(before);
 		const after = edited({ change }, shown, {});
+		const { rejection } = currentRun();
+		if (rejection !== undefined) return err(failedDecide(at, name, rejection.message));
 		if (after === shown) warnOfIgnoredData(platform, decide, returned, shown);
 		else if (returned === undefined) warnOfBareDecline(platform, name, "decide", decide);
 		const answer = validateValue(platform, at, [name, "answer"], returned);
@@ -46,10 +48,8 @@ export function keyKind(
 			: err(failedDecide(at, name, data.error.message));
 	};
 	const grantOf = (key: string, before: object, order: defined): Result<Grant | undefined> => {
-		const ran = runFunction(
-			platform,
-			{ role: "edit", by: decide, isStrict: gate.isStrict, keeps: hasGranted },
-			() => decideOn(key, before, order),
+		const ran = runFunction(platform, { role: "edit", by: decide, mode: gate, keeps: hasGranted }, () =>
+			decideOn(key, before, order),
 		);
 		return ran.ok ? ran.value : err(failedDecide({ store: store.name, key }, name, ran.message));
 	};

@@ -17,7 +17,7 @@ import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
 import { saveOutside } from "../util/deciding";
 import { gameCallsOf } from "../util/gameCalls";
-import { noteCallSite } from "../util/gameLine";
+import { noteCallSite, standingFor } from "../util/gameLine";
 import { isUndoable } from "../util/noYield";
 import { Operation, retried } from "../util/operation";
 import { BackOff, Retry } from "../util/retry";
@@ -95,10 +95,12 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 3);
 		this.refuseWhileDeciding(what);
 		noteCallSite(change);
+		// The game may pass one function twice, and `checkRepeatable` must not take the second call for a rerun.
+		const own = what === "profile.update" ? standingFor<Change<T>>(change, (data) => change(data)) : change;
 		const closed = this.closedError();
 		return closed !== undefined
 			? err(this.context.gate.refusals.report(closed))
-			: this.enqueue(what, change, () => this.closedError());
+			: this.enqueue(what, own, () => this.closedError());
 	}
 
 	public save(): Result<undefined> {

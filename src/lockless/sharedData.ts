@@ -6,7 +6,7 @@ import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
 import { Changes } from "../util/changes";
-import { afterRollback, hasSucceeded, onRollback, Role, runFunction, running } from "../util/functionRun";
+import { afterRollback, currentRun, hasSucceeded, onRollback, Role, runFunction, running } from "../util/functionRun";
 import { Ran, valueOf } from "../util/noYield";
 import { deliverPending, events } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
@@ -17,6 +17,7 @@ import { logWarning, warnOnce } from "../util/warnings";
 import { HandleSet } from "./handleSet";
 import { LocklessDrafts } from "./locklessDrafts";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
+import { checkRepeatable } from "./repeatedEdits";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
 
 /** An update that is not queued yet. `isDue` is false while it waits for the commit whose function made it. */
@@ -106,7 +107,10 @@ export class SharedData<T extends object> implements CommitView {
 		}
 		const { gate } = this.context;
 		const role = what === "profile.increment" || what === "profile.set" ? "field" : "edit";
+		let rejection = undefined as BatonError | undefined;
 		const ran = this.runChange(role, change, before, (changed) => {
+			rejection = currentRun().rejection;
+			if (rejection !== undefined) return err(rejection);
 			// The function, or a thread that it spawned, may have closed the profile.
 			const closed = closedError();
 			return closed !== undefined ? err(closed) : gate.validateEdit(this.key, changed, before, undefined, change);
@@ -122,7 +126,8 @@ export class SharedData<T extends object> implements CommitView {
 		}
 		deliverPending();
 		const validated = valueOf(ran, `the function given to ${what}`, 5);
-		return validated.success ? ok(undefined) : err(gate.refusals.report(validated.error));
+		// A rejected inner edit has already warned.
+		return validated.success ? ok(undefined) : err(rejection ?? gate.refusals.report(validated.error));
 	}
 
 	private push(change: Change<T>): void {
@@ -217,9 +222,11 @@ export class SharedData<T extends object> implements CommitView {
 			this.isUpdating = outer;
 			return hasSucceeded(ran);
 		};
-		return runFunction(store.platform, { role, by: change, isStrict: gate.isStrict, keeps }, () =>
-			validate(resultOf(change, change(gate.forGame(data)))),
-		);
+		return runFunction(store.platform, { role, by: change, mode: gate, keeps }, () => {
+			const changed = resultOf(change, change(gate.forGame(data)));
+			if (role !== "field") checkRepeatable(currentRun(), { store: store.name, key: this.key });
+			return validate(changed);
+		});
 	}
 
 	/** Dequeues the updates that `record` already includes, and warns of those that were dropped. */

@@ -72,12 +72,10 @@ function grantReserved<T extends object>(
 	if (participant.ids().includes(id)) return ok("known");
 	const full = awaitRoom(platform, [profile], COPIES.alone);
 	if (full !== undefined) return err(full);
-	const after = whileDeciding(
-		extras,
-		[participant],
-		{ what, by: change, isProduct: true, isStrict: gate.isStrict },
-		() => change(gate.forGame(profile.live.latest)),
+	const after = whileDeciding(extras, [participant], { what, by: change, isProduct: true, mode: gate }, () =>
+		change(gate.forGame(profile.live.latest)),
 	);
+	if (extras.run.rejection !== undefined) return err(extras.run.rejection);
 	const validated = participant.validate(after, change);
 	if (!validated.success) return validated;
 	const refused = extras.collect();

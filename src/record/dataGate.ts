@@ -4,7 +4,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, ok, Result } from "../result";
 import { deepClone } from "../util/deepClone";
-import { abortCommit, mayReject } from "../util/functionRun";
+import { abortCommit, EditMode, mayReject } from "../util/functionRun";
 import { noteCallSite } from "../util/gameLine";
 import { noYield } from "../util/noYield";
 import { sameData } from "../util/sameData";
@@ -57,6 +57,7 @@ export interface GateOptions extends Pick<LegacyRules, "importLegacy"> {
 	readonly migrations: ReadonlyArray<Migration>;
 	readonly fill?: Fill;
 	readonly strict?: boolean;
+	readonly allOrNothing?: boolean;
 	readonly maxBytes?: number;
 }
 
@@ -85,7 +86,7 @@ interface Problem extends LoadProblem {
  * Invariants: all data enters a profile through this class, and game code sees only the result of {@link forGame},
  * never those extra fields.
  */
-export class DataGate<T extends object> {
+export class DataGate<T extends object> implements EditMode {
 	public readonly defaults: DeepReadonly<T>;
 	public readonly migrationNames: ReadonlyArray<string>;
 	/** The driver's rules for turning stored values into records, for `admissionOf`. */
@@ -93,8 +94,8 @@ export class DataGate<T extends object> {
 	/** Warns the developer about likely mistakes in edits and options. */
 	public readonly hints: Hints;
 	public readonly refusals: Refusals;
-	/** The driver option `strict`. */
 	public readonly isStrict: boolean;
+	public readonly isAllOrNothing: boolean;
 	private readonly measure: Measure;
 	private readonly validator: Validator;
 	private readonly payloads: Payloads;
@@ -115,7 +116,8 @@ export class DataGate<T extends object> {
 			onErased: (migration, path) => this.hints.migrationErased(migration, path),
 		};
 		this.refusals = new Refusals(options.name, platform);
-		this.isStrict = options.strict === true;
+		this.isAllOrNothing = options.allOrNothing === true;
+		this.isStrict = options.strict === true || this.isAllOrNothing;
 		if (options.fill !== undefined) noteCallSite(options.fill);
 		this.migrationNames = options.migrations.map((migration) => migration.name);
 		const problem = checkMigrationNames(this.migrationNames);

@@ -1,6 +1,15 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { currentRun, findRun, FunctionRun, onRollback, rollBack, runFunction, running } from "../util/functionRun";
+import {
+	currentRun,
+	EditMode,
+	findRun,
+	FunctionRun,
+	onRollback,
+	rollBack,
+	runFunction,
+	running,
+} from "../util/functionRun";
 import { noYield, Ran } from "../util/noYield";
 import { perPlatform } from "../util/perPlatform";
 import { resultOf } from "../util/promises";
@@ -28,8 +37,8 @@ export interface Decider {
 	readonly what: string;
 	readonly by: Callback;
 	readonly isProduct?: boolean;
-	/** True if the driver of a listed profile has the option `strict`. */
-	readonly isStrict?: boolean;
+	/** The options that the driver of any listed profile has. */
+	readonly mode?: EditMode;
 }
 
 /**
@@ -53,7 +62,7 @@ export class Extras {
 	public blocker?: CommitSide<object>;
 	/** True if the function that {@link decide} last ran changed a profile that was not passed to its call. */
 	public hasChangedOthers = false;
-	/** The run of that function. */
+	/** The run of that function. If it has a `rejection`, the commit must fail with that. */
 	public run!: FunctionRun;
 	private checks = new Array<(hasChangedOthers: boolean) => void>();
 	private reserved: ReadonlyArray<CommitSide<object>> = [];
@@ -89,11 +98,11 @@ export class Extras {
 		let run!: CommitRun;
 		this.undos.push(() => (run.failure = "undone"));
 		const undosBefore = this.undos.size();
-		const { by, isStrict, isProduct } = decider;
+		const { by, mode, isProduct } = decider;
 		// The run keeps its edits even after a throw, because `undos` rolls them back.
 		const ran = runFunction(
 			platform,
-			{ role: isProduct ? "product" : "commit", by, isStrict, keeps: () => true },
+			{ role: isProduct ? "product" : "commit", by, mode, keeps: () => true },
 			() => {
 				run = this.run = currentRun();
 				run.extras = this;
@@ -106,7 +115,7 @@ export class Extras {
 		for (const { show, side } of this.guests) show?.(side.live.latest);
 		afterWatch?.();
 		this.hasChangedOthers = this.undos.size() > undosBefore;
-		if (!ran.ok) return ran;
+		if (!ran.ok || run.rejection !== undefined) return ran;
 		const checked = noYield(() => this.checks.forEach((check) => check(this.hasChangedOthers)));
 		return checked.ok ? ran : checked;
 	}

@@ -8,6 +8,7 @@ import { err, ok, Result } from "../result";
 import { Checkpoint } from "../util/checkpoint";
 import {
 	currentRun,
+	EditMode,
 	findRun,
 	FunctionRun,
 	hasSucceeded,
@@ -39,7 +40,7 @@ const MAX_COMPARED_TABLES = 50000;
 /** What an {@link OpenDraft} needs from its profile. */
 export interface DraftHost {
 	readonly name: ProfileName;
-	readonly gate: Pick<DataGate<object>, "preview" | "refusal" | "refusals" | "defaults" | "isStrict">;
+	readonly gate: Pick<DataGate<object>, "preview" | "refusal" | "refusals" | "defaults"> & EditMode;
 	/** The value of `profile.data` without any draft. */
 	readonly shown: DataField<object>;
 	readonly blindUpdates: BlindUpdates;
@@ -316,12 +317,13 @@ export class OpenDraft implements Closable {
 		body: (run: FunctionRun, checkpoint: Checkpoint) => Result<object>,
 	): Result<object> {
 		const { platform, gate, name } = this.host;
-		const ran = runFunction(platform, { role: "edit", by, isStrict: gate.isStrict, keeps: hasSucceeded }, () => {
+		const ran = runFunction(platform, { role: "edit", by, mode: gate, keeps: hasSucceeded }, () => {
 			const run = currentRun();
 			run.hasNestedCalls = true;
 			run.joined = this;
 			const checkpoint = run.savepoints!.get(this)!.tables;
 			const result = body(run, checkpoint);
+			if (run.rejection !== undefined) return err(run.rejection);
 			if (result.success) watchReplaced(this.run, name, checkpoint.replaced());
 			return result;
 		});

@@ -5,7 +5,7 @@ import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { runOutside, saveOutside } from "../util/deciding";
-import { hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
+import { currentRun, hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
 import { gameCallsOf } from "../util/gameCalls";
 import { isUndoable, noYield, opened, Ran, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
@@ -316,13 +316,16 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 			step === undefined
 				? this.endUpdate
 				: (ran: Ran<Result<unknown>>): boolean => this.endUpdate(ran) && step.attach() !== undefined;
+		let rejection = undefined as BatonError | undefined;
 		// Validate inside the run too. Its thread is reused, so its stack has already grown large enough for deep data.
 		const ran = runFunction(
 			store.platform,
-			{ role: step?.role ?? "edit", by, isStrict: gate.isStrict, keeps },
+			{ role: step?.role ?? "edit", by, mode: gate, keeps },
 			(): Result<DeepReadonly<T>> => {
 				const changed = change(gate.forGame(before));
 				this.isUpdating = false;
+				if (gate.isAllOrNothing) rejection = currentRun().rejection;
+				if (rejection !== undefined) return err(rejection);
 				// Check again, since the function may have caused the profile's release.
 				const closedMeanwhile = this.session.editError();
 				if (closedMeanwhile !== undefined) return err(closedMeanwhile);
@@ -334,7 +337,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		);
 		if (what === "profile.update" && ran.ok && ran.value.success && isBlind(by))
 			this.blindUpdates.note(by, gate.forGame(before), gate.forGame(ran.value.value));
-		const result = ran.ok && this.take(ran.value, before);
+		// A rejected inner edit has already warned.
+		const result = ran.ok && (rejection !== undefined ? ran.value : this.take(ran.value, before));
 		if (!events.pending.isEmpty()) deliverPending();
 		return result || valueOf(ran, `the function given to ${what}`, 4);
 	}

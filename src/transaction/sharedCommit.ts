@@ -104,12 +104,15 @@ export class SharedCommit {
 		member.hasRun = true;
 		const staging = new Staging(participants, process);
 		const isStrict = participants.some(({ context }) => context.gate.isStrict);
-		const decider = { what: "the function of a transaction", by: process, isStrict };
+		const isAllOrNothing = participants.some(({ context }) => context.gate.isAllOrNothing);
+		const decider = { what: "the function of a transaction", by: process, mode: { isStrict, isAllOrNothing } };
 		const [isOk, decided] = pcall(() =>
 			whileDeciding(this.extras, participants, decider, () => staging.run(this.extras)),
 		);
 		staging.isOver = true;
 		if (!isOk) return () => error(decided, 0);
+		const { rejection } = this.extras.run;
+		if (rejection !== undefined) return failWith(aborted(participants, rejection));
 		if (decided === false || staging.isCancelled) return CANCELLED;
 		staging.refused ??= staging.growthError();
 		// Check the sessions' write quota again. `TxQueue.add` may have waited only for a single write, but a message

@@ -145,12 +145,10 @@ function tradeReserved<T extends object>(
 	const { context } = a;
 	const backlog = backlogOf(context.store.platform);
 	if (backlog.isStuck()) return err(behindStuck(a));
-	const change = whileDeciding(
-		extras,
-		[a, b],
-		{ what: "a trade's function", by: mutate, isStrict: context.gate.isStrict },
-		() => mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
+	const change = whileDeciding(extras, [a, b], { what: "a trade's function", by: mutate, mode: context.gate }, () =>
+		mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
 	);
+	if (extras.run.rejection !== undefined) return err(off([a, b], extras.run.rejection));
 	if (change === false) return ok("cancelled");
 	if (!typeIs(change, "table"))
 		error(

@@ -32,7 +32,8 @@ export interface FunctionRun {
 	readonly by: Callback;
 	/** The thread that began the run. */
 	readonly caller: thread;
-	readonly parent?: FunctionRun;
+	readonly rules: RunRules<never>;
+	parent?: FunctionRun;
 	/** The length of the undo log when the run began. */
 	readonly mark: number;
 	hasStrictDriver: boolean;
@@ -48,23 +49,34 @@ export interface FunctionRun {
 	failure?: "undone" | "kept";
 	/** Set by {@link abortCommit}. */
 	abortedBy?: BatonError;
+	/** With `allOrNothing`, the error of the first rejected edit inside the function. Its call must fail with that. */
+	rejection?: BatonError;
 }
 
-/** The innermost run. It is `false` instead of undefined, which would be slow to read. */
-export const running: { run: FunctionRun | false } = { run: false };
+/**
+ * The innermost run, and the run in which the innermost `onChanged` listener was called. They are `false` instead of
+ * undefined, which would be slow to read.
+ */
+export const running: Record<"run" | "aroundListener", FunctionRun | false> = { run: false, aroundListener: false };
 
 /** Functions that revert the edits of all current runs, oldest first. */
 const undoLog = new Array<() => void>();
 /** Set during a rollback, to collect the callbacks of {@link afterRollback}. */
 let postponed: Array<() => void> | undefined;
 
+/** The driver options `strict` and `allOrNothing`. The second implies the first. */
+export interface EditMode {
+	readonly isStrict: boolean;
+	readonly isAllOrNothing: boolean;
+}
+
 /** How {@link runFunction} runs a function. */
 export interface RunRules<R> {
 	readonly role: Role;
 	/** The game's function, for messages. */
 	readonly by: Callback;
-	/** True if the function's driver has the option `strict`. */
-	readonly isStrict?: boolean;
+	/** The options of the function's driver, if they apply to it. */
+	readonly mode?: EditMode;
 	/** Called once the function is over, before any rollback. Returns true to keep its edits. */
 	readonly keeps: (ran: Ran<R>) => boolean;
 	/** Lets the function itself start calls that write (rule E25). */
@@ -82,18 +94,22 @@ export function hasSucceeded(ran: Ran<Result<unknown>>): boolean {
  */
 export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () => R): Ran<R> {
 	const outer = running.run;
+	// A ninth field would double the size of this table, which every edit allocates.
 	const run: FunctionRun = {
 		platform,
 		role: rules.role,
 		by: rules.by,
 		caller: coroutine.running(),
-		parent: outer === false ? undefined : outer,
+		rules,
 		mark: undoLog.size(),
-		hasStrictDriver: rules.isStrict === true,
+		hasStrictDriver: rules.mode?.isStrict === true,
 		hasNestedCalls: false,
 	};
-	// The function can write to the enclosing drafts without calling Baton, so the undo log cannot cover them.
-	if (outer !== false && run.role === "edit") run.savepoints = saveDrafts();
+	if (outer !== false) {
+		run.parent = outer;
+		// The function can write to the enclosing drafts without calling Baton, so the undo log cannot cover them.
+		if (run.role === "edit") run.savepoints = saveDrafts();
+	}
 	running.run = run;
 	const ran = noYield(body, platform.task.cancel, !rules.mayWrite);
 	running.run = outer;
@@ -218,10 +234,29 @@ export function mayReject(): boolean {
 	return findRun(running.run, ({ role }) => role === "product" || role === "lenient") === undefined;
 }
 
-/** If the function of a trade or transaction is running, makes that commit abort with `cause` once it has returned. */
+/**
+ * If the function of a trade or transaction is running, makes that commit abort with `cause` once it has returned. With
+ * `allOrNothing`, {@link runsAroundEdit} decides instead.
+ */
 export function abortCommit(cause: BatonError): void {
 	const commit = findRun(running.run, ({ role }) => role === "commit");
-	if (commit !== undefined) commit.abortedBy ??= cause;
+	if (commit !== undefined && !isAllOrNothing(commit)) commit.abortedBy ??= cause;
+}
+
+export function isAllOrNothing({ rules }: FunctionRun): boolean {
+	return rules.mode?.isAllOrNothing === true;
+}
+
+/**
+ * Returns the runs that a rejected edit fails if they have `allOrNothing` (rule E28). In a listener, those are only the
+ * listener's own, or a bystander's profile could block everybody's purchases.
+ */
+export function runsAroundEdit(): Array<FunctionRun> {
+	const runs = new Array<FunctionRun>();
+	if (findRun(running.run, ({ role }) => role === "lenient") !== undefined) return runs;
+	for (let run = running.run || undefined; run !== undefined && run !== running.aroundListener; run = run.parent)
+		if (run.rules.mode !== undefined) runs.push(run);
+	return runs;
 }
 
 /** Returns true if mistakes in `run` throw: its driver or its commit is strict, and it is inside no lenient run. */

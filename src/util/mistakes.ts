@@ -1,4 +1,4 @@
-import { FunctionRun, isStrict } from "./functionRun";
+import { findRun, FunctionRun, isAllOrNothing, isStrict } from "./functionRun";
 import { WarningCode } from "./warningCodes";
 import { Subject, warnOnce } from "./warnings";
 
@@ -18,8 +18,13 @@ export interface Mistake {
  * if correct code could look the same. Does not yield.
  */
 export function reportMistake(run: FunctionRun, mistake: Mistake, mayThrow = true): void {
+	// The call fails anyway, and the rejected edit is probably why the function has returned early.
+	if (run.rejection !== undefined) return;
 	const { code, problem, effect, fix, subject } = mistake;
 	const key = subject !== undefined ? ` (key "${subject.key}")` : "";
-	if (mayThrow && isStrict(run)) error(`Baton: ${problem}${key}, which strict mode rejects. ${fix} [${code}]`, 0);
+	if (mayThrow && isStrict(run)) {
+		const option = findRun(run, isAllOrNothing) !== undefined ? "allOrNothing" : "strict mode";
+		error(`Baton: ${problem}${key}, which ${option} rejects. ${fix} [${code}]`, 0);
+	}
 	warnOnce(run.platform, code, `Baton: ${problem}${key}. ${effect}. ${fix}`, subject, problem);
 }

@@ -76,8 +76,11 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 			const outer = depth > 0 ? callOf(listener) : undefined;
 			if (outer !== undefined) outer.latest = args[0];
 			calls.push(delivery);
+			const { aroundListener } = running;
+			running.aroundListener = running.run;
 			if (run !== false && events.mode === "muted") this.notifyOfUndo(run, delivery);
 			else notify(this.taskLibrary, listener, ...args);
+			running.aroundListener = aroundListener;
 			// A stack overflow in an endless listener skips this line, so also drop the deeper calls.
 			while (calls.size() > depth) calls.pop();
 			if (outer !== undefined && !delivery.hasCausedEvent && !isOwn(delivery)) outer.missed = delivery;

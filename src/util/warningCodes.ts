@@ -62,14 +62,15 @@ const GAME_CODE = {
 	/**
 	 * An edit produced data that cannot be stored, exceeds `maxBytes` or fails `check`, or it came after the session
 	 * ended. The change was discarded. The warning names the line of the edit, if Baton can find it.
-	 * @fix Fix the value that the message names. For `released`, check `profile.active` first.
+	 * @fix Fix the value that the message names. For `released`, check `profile.active` first. To make the function
+	 * around a rejected edit fail too, set [`allOrNothing`](drafts.md#all-or-nothing).
 	 */
 	edit_rejected: "warning",
 	/**
-	 * Code read `profile.data` while a draft had changes that it [does not show](drafts.md#helper-functions). A check
+	 * Code read `profile.data` while a draft had changes that it [does not show](drafts.md#without-strict). A check
 	 * such as `canAfford` then sees coins that are already spent.
-	 * @fix Set [`strict`](drafts.md#strict-mode), read the draft instead, or make the changes with `increment`, `set` or
-	 * a nested `edit`.
+	 * @fix Set [`allOrNothing`](drafts.md#all-or-nothing) or `strict`, read the draft instead, or make the changes with
+	 * `increment`, `set` or a nested `edit`.
 	 */
 	stale_read: "warning",
 	/**
@@ -86,11 +87,19 @@ const GAME_CODE = {
 	 */
 	lost_write: "warning",
 	/**
-	 * A function failed, but its edits of other profiles [were kept](drafts.md#when-an-edit-fails), or a call that it
+	 * A function failed, but its edits of other profiles [were kept](drafts.md#without-strict), or a call that it
 	 * had spawned went through.
-	 * @fix Set [`strict`](drafts.md#strict-mode), or change the other profiles after the function has succeeded.
+	 * @fix Set [`allOrNothing`](drafts.md#all-or-nothing) or `strict`, or change the other profiles after the function
+	 * has succeeded.
 	 */
 	partial_edit: "warning",
+	/**
+	 * A lockless edit ran again, as it does at each fetch and flush, and changed another profile for the second time. A
+	 * payment is then made twice. Copying a serial number to a player triggers this too, if another server has taken
+	 * that number meanwhile. With `allOrNothing`, such an edit of a fetched key throws.
+	 * @fix List both profiles in a [transaction](transactions.md). Check what the player received.
+	 */
+	edit_repeated: "warning",
 	/**
 	 * A function that changes data returned a Promise that had not settled. Baton did not wait for it, so a trade or
 	 * purchase may have been saved with only a part of its changes.

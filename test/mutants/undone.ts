@@ -48,6 +48,13 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
+		name: "a function with allOrNothing succeeds without its rejected edit",
+		rules: ["E28"],
+		breaks: (load) => {
+			(load("src/util/functionRun") as { runsAroundEdit: () => Array<never> }).runsAroundEdit = () => [];
+		},
+	},
+	{
 		name: "a trade's message is freed before the decision",
 		rules: ["S31"],
 		breaks: (load) =>

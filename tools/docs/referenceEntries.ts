@@ -221,7 +221,8 @@ editing(change: (data: Draft<T>, info: ReceiptInfo) => unknown, path?: EditPath)
 
 /** The page or section with an example of each main call. */
 export const EXAMPLES: Readonly<Record<string, string>> = {
-	strict: "getting-started.md",
+	allOrNothing: "getting-started.md",
+	strict: "drafts.md",
 	"driver.attach": "getting-started.md",
 	"driver.load": "recipes.md#save-slots",
 	"driver.lockless": "lockless.md",

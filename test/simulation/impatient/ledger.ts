@@ -30,6 +30,7 @@ export class Ledger {
 		public readonly world: World,
 		public readonly hasHandlers = false,
 		public readonly isStrict = false,
+		public readonly isAllOrNothing = false,
 	) {
 		this.findings = new Findings(world);
 		this.edits = new Judge(world, { stores: [PURSES], idsOf }, this.findings);

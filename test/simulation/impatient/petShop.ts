@@ -48,6 +48,7 @@ export class PetShop {
 			defaults: NEW_PURSE,
 			platform,
 			strict: ledger.isStrict,
+			allOrNothing: ledger.isAllOrNothing,
 		});
 		this.parcel = this.driver.message<Move>(
 			"parcel",
@@ -122,14 +123,15 @@ export class PetShop {
 		this.expectAtOnce(giver.key, () => giver.edit(editBoth));
 	}
 
-	/** Pays more than `draft` has, and throws. */
-	private overpay(giver: Profile<Purse>, draft: Purse, getter: Transactable<Purse>): never {
+	/** Pays more than `draft` has, and fails: by a throw, or with `allOrNothing` by a rejected helper. */
+	private overpay(giver: Profile<Purse>, draft: Purse, getter: Transactable<Purse>): void {
 		// Without `strict`, only a draft that took a nested call undoes its edits of other profiles.
 		if (this.ledger.isStrict) draft.coins -= FORTUNE;
 		else giver.increment("coins", -FORTUNE);
 		getter.edit((data) => (data.coins += FORTUNE));
 		this.ledger.count("payment undone");
-		error("too poor");
+		if (!this.ledger.isAllOrNothing) error("too poor");
+		giver.increment("coins", math.huge);
 	}
 
 	/** Pays a coin into the guild from the game itself, and saves it. Yields. */
@@ -168,6 +170,7 @@ export class PetShop {
 			getter,
 			editing((from, to) => {
 				if (!hasGift(from)) return false;
+				if (this.ledger.isAllOrNothing && act.id % 5 === 0) return this.overpay(giver, from, getter);
 				const [taken, added] = this.handOver(act, from, giver.key, getter.key);
 				apply(from, taken);
 				this.applyTo(getter, to, added);

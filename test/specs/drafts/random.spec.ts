@@ -4,7 +4,7 @@ import { create } from "../../../src/dropIn/profileStore";
 import { deepClone } from "../../../src/util/deepClone";
 import { sameData } from "../../../src/util/sameData";
 import { must, same } from "../assertions";
-import { Call, DROP_IN, expected, GUILD, randomCall, Transfer } from "./randomCalls";
+import { Call, DROP_IN, expected, GUILD, Mode, randomCall, Transfer } from "./randomCalls";
 import { Data, defaults, flagged, Scene, withScene } from "./scene";
 
 /** The data with the fields that listeners derive. */
@@ -54,6 +54,7 @@ function perform(call: Call, stage: Stage, outer: Drafts): void {
 		if (!stage.strict && !call.isCommit) first.increment("coins", 0);
 		for (const step of call.steps) {
 			if ("steps" in step) perform(step, stage, drafts);
+			else if ("rejects" in step) stage.profiles[step.rejects].increment("coins", math.huge);
 			else transfer(step, stage, drafts);
 		}
 		return call.ending === "throw" ? error("no luck") : call.ending === "return";
@@ -80,7 +81,8 @@ function addListeners(profile: Profile<Data>, neighbor: Profile<Data>): void {
 const summary = (all: ReadonlyArray<Data>): string =>
 	all.map(({ coins, pets }) => `${coins} [${pets.map(({ name }) => name).join()}]`).join();
 
-function playCalls(scene: Scene, seed: number, strict: boolean): void {
+function playCalls(scene: Scene, seed: number, mode: Mode, hasRejected = false): void {
+	const { strict } = mode;
 	const { lobby } = scene;
 	const random = new SeededRandom(seed);
 	const players = [scene.ann, scene.bob, scene.cat];
@@ -111,8 +113,8 @@ function playCalls(scene: Scene, seed: number, strict: boolean): void {
 	let changes = 0;
 	for (const nth of $range(1, 40)) {
 		const where = `at call ${nth} of seed ${seed}`;
-		const [call, before] = [randomCall(random, 0), model];
-		model = expected(call, before, [DROP_IN], strict);
+		const [call, before] = [randomCall(random, 0, hasRejected), model];
+		[model] = expected(call, before, [DROP_IN], mode);
 		if (model !== before) changes += 1;
 		perform(call, stage, new Map([[DROP_IN, dropIn.Data]]));
 		const all = allData();
@@ -146,11 +148,20 @@ function playCalls(scene: Scene, seed: number, strict: boolean): void {
 function playSeeds(first: number, last: number): void {
 	for (const seed of $range(first, last)) {
 		const strict = seed % 2 === 0;
-		withScene({ strict }, (scene) => playCalls(scene, seed, strict));
+		withScene({ strict }, (scene) => playCalls(scene, seed, { strict }));
+	}
+}
+
+function playRejections(first: number, last: number): void {
+	for (const seed of $range(first, last)) {
+		const mode = { strict: seed % 4 !== 1, allOrNothing: seed % 2 === 0 };
+		withScene(mode, (scene) => playCalls(scene, seed, mode, true));
 	}
 }
 
 export = () => {
 	it("rule E26: random nested calls match plain tables and keep the totals", () => playSeeds(1, 4));
 	it("rule E26: so do those of 100 more seeds [long]", () => playSeeds(5, 104));
+	it("rule E28: random rejected helpers fail their callers only with allOrNothing", () => playRejections(1, 4));
+	it("rule E28: so do those of 100 more seeds [long]", () => playRejections(5, 104));
 };

@@ -1,0 +1,25 @@
+import { FunctionRun, hasEditedOthers, isAllOrNothing } from "../util/functionRun";
+import { gameLine } from "../util/gameLine";
+import { reportMistake } from "../util/mistakes";
+import { Subject } from "../util/warnings";
+
+/** The updates that have changed another profile. Each call of `edit` or `update` queues a function of its own. */
+const withEffects = new WeakSet<Callback>();
+
+/**
+ * Call this after each run of a lockless update. Warns if a rerun has changed another profile for the second time. With
+ * `allOrNothing`, the first run throws instead. Does not yield.
+ */
+export function checkRepeatable(run: FunctionRun, subject: Subject): void {
+	if (!hasEditedOthers(run)) return;
+	const isMistake = run.role === "lenient" ? withEffects.has(run.by) : isAllOrNothing(run);
+	withEffects.add(run.by);
+	if (!isMistake) return;
+	reportMistake(run, {
+		code: "edit_repeated",
+		problem: `the lockless edit at ${gameLine(run.by)} changes another profile each time it runs`,
+		effect: "It runs again at each fetch and flush, which can duplicate or destroy items",
+		fix: "List both profiles in a transaction",
+		subject,
+	});
+}
