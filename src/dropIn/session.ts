@@ -10,9 +10,11 @@ import {
 	LateChanges,
 	OpenRequests,
 	Ran,
+	repairIfTimedOut,
 	Role,
 	runFunction,
 	running,
+	runSteps,
 	sameData,
 	SignalConnection,
 	TIMES,
@@ -232,15 +234,15 @@ export class Session implements Scanned {
 
 	/** Ends the session for the game at once, and starts the last save. Does not yield. */
 	public finish(reason: LastSaveReason): void {
+		repairIfTimedOut();
 		if (this.phase !== "active") return;
-		const { platform } = this.context.library;
-		const { clock, task: taskLibrary } = platform;
+		const { platform, isClosing } = this.context.library;
 		if (findRun(running.run, ({ coversDropIns }) => coversDropIns === true) !== undefined) {
 			// The game is ending the session inside a commit's or escrow's function. Defer `OnLastSave` and
 			// `OnSessionEnd` until that has returned, or rolling the function back would also undo their listeners'
 			// changes to `Data`.
 			this.phase = "dismissed";
-			taskLibrary.defer(() => {
+			platform.task.defer(() => {
 				if (this.phase !== "dismissed") return;
 				this.phase = "active";
 				this.finish(reason);
@@ -254,12 +256,22 @@ export class Session implements Scanned {
 		if (this.core.takesChanges() && !this.isScannedAtSaves() && !this.host.listens("before"))
 			this.snapshots.take(this.host);
 		this.phase = "parting";
-		this.fill();
-		this.expectWriter("end");
-		// Beside a `DataDriver`, sessions outlast the start of a shutdown. ProfileStore would have ended this one then.
-		this.host.beforeLastSave(this.context.library.isClosing && reason === "Manual" ? "Shutdown" : reason);
-		this.phase = "ended";
-		this.host.onEnded();
+		runSteps(platform, [
+			() => this.fill(),
+			() => this.expectWriter("end"),
+			// Beside a `DataDriver`, sessions outlast the start of a shutdown. ProfileStore would have ended this one then.
+			() => this.host.beforeLastSave(isClosing && reason === "Manual" ? "Shutdown" : reason),
+			(isInterrupted) => {
+				if (isInterrupted && this.phase !== "parting") return;
+				this.phase = "ended";
+				this.host.onEnded();
+			},
+			() => this.releaseSoon(),
+		]);
+	}
+
+	private releaseSoon(): void {
+		const { clock, task: taskLibrary } = this.context.library.platform;
 		const endedAt = clock();
 		// Wait a frame, since games change `Data` right after `EndSession` and ProfileStore stores those changes.
 		taskLibrary.delay(0, () => {

@@ -6,11 +6,14 @@ import {
 	NESTED_CURE,
 	noteCallSite,
 	Post,
+	Ran,
 	reportEarlyReturn,
 	signed,
 	TableChange,
 	tradeTables,
+	unwrapEnding,
 	valueOf,
+	withCleanup,
 } from "../frontEnd";
 import { Library } from "./library";
 import { Mail } from "./mail";
@@ -83,16 +86,17 @@ class Trade implements TableChange {
 			for (const each of cooldowns) each.charge(cooldowns, beganAt);
 		};
 		const author: Author = { what: "the function of TradeAsync", by: change, cure: COMMIT_CURE };
-		const ran = extras.decide(
-			hosts.map(({ session }) => session!.core.commits()),
-			author,
-			() => {
+		const sides = hosts.map(({ session }) => session!.core.commits());
+		const decide = (): Ran<unknown> =>
+			extras.decide(sides, author, () => {
 				mail.open();
 				return change();
-			},
-		);
-		mail.close();
-		if (!ran.ok) this.undo();
+			});
+		const ending = withCleanup(platform, decide, (decided) => {
+			mail.close();
+			if (!decided.ok || !decided.value.ok) this.undo();
+		});
+		const ran = unwrapEnding(ending);
 		if (valueOf(ran, author.what, 0) === false) return this.stop("cancelled");
 		if (mail.problem !== undefined) return this.stop(mail.problem);
 		if (!hosts.every(({ session }, index) => session!.scanOutcome(author, before[index])))

@@ -50,7 +50,7 @@ export type Attempted<T> = Answer<T> & { readonly attempts: number };
  * attempt also counts. Yields, and never throws.
  */
 export function callService<T>(
-	platform: Pick<Platform, "task" | "clock">,
+	platform: Platform,
 	{ retries, retrySeconds, timeoutSeconds }: RetryOptions,
 	call: () => T,
 	{ before, isRetryable, isRefusal, patience }: CallHooks = {},

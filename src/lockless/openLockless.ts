@@ -16,6 +16,7 @@ import { storedBytes } from "../session/keyTraffic";
 import { Outcome, QueueHost, WriteQueue } from "../session/queue";
 import { ReservedPhase, WriteKind } from "../session/state";
 import { saveOutside } from "../util/deciding";
+import { repairIfTimedOut } from "../util/functionRun";
 import { gameCallsOf } from "../util/gameCalls";
 import { noteCallSite, standingFor } from "../util/gameLine";
 import { isUndoable } from "../util/noYield";
@@ -93,6 +94,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	public update(change: Change<T>, what = "profile.update"): Result<undefined> {
 		if (!typeIs(change, "function"))
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 3);
+		repairIfTimedOut();
 		this.refuseWhileDeciding(what);
 		noteCallSite(change);
 		// The game may pass one function twice, and `checkRepeatable` must not take the second call for a rerun.
@@ -104,6 +106,7 @@ export class OpenLockless<T extends object> extends SharedData<T> implements Que
 	}
 
 	public save(): Result<undefined> {
+		repairIfTimedOut();
 		this.refuseWhileDeciding("profile.save");
 		const { platform, name } = this.context.store;
 		const [isInDraft, queued] = [this.isUpdating, this.countQueued()];

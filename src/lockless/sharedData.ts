@@ -217,15 +217,18 @@ export class SharedData<T extends object> implements CommitView {
 	): Ran<Result<DeepReadonly<T>>> {
 		const { store, gate } = this.context;
 		const outer = this.isUpdating;
-		this.isUpdating = true;
 		const keeps = (ran: Ran<Result<DeepReadonly<T>>>): boolean => {
 			this.isUpdating = outer;
 			return hasSucceeded(ran);
 		};
 		return runFunction(store.platform, { role, by: change, mode: gate, keeps }, () => {
+			this.isUpdating = true;
 			const changed = resultOf(change, change(gate.forGame(data)));
 			if (role !== "field") checkRepeatable(currentRun(), { store: store.name, key: this.key });
-			return validate(changed);
+			const validated = validate(changed);
+			// A script timeout between the run's end and `keeps` must not leave this set.
+			this.isUpdating = outer;
+			return validated;
 		});
 	}
 

@@ -14,6 +14,7 @@ import { reasonOf } from "../util/causes";
 import { Changes } from "../util/changes";
 import { Operation, retried } from "../util/operation";
 import { MESSAGES } from "../util/timing";
+import { inOwnThread } from "../util/ownThread";
 import { Waiter } from "../util/waiter";
 import { logWarning } from "../util/warnings";
 import { InboxWrite, writeInbox } from "./inboxWrite";
@@ -148,7 +149,10 @@ export class Outbox<T extends object> {
 			const line = this.lines.get(key)!;
 			if (line.isEmpty()) break;
 			this.lines.set(key, []);
-			const [isOk, problem] = pcall(() => this.sendAll(key, line));
+			// Use another thread, which a script timeout in a message's function or in a resumed sender may end.
+			const [isOk, problem] = pcall(() =>
+				inOwnThread(this.context.store.platform, () => this.sendAll(key, line)),
+			);
 			if (isOk) continue;
 			// Fail this batch, but keep the queue running. Senders that already have a result keep it.
 			const cause = new BatonError("roblox", `Baton: sending it threw: ${problem}`);

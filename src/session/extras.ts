@@ -99,21 +99,20 @@ export class Extras {
 		this.undos.push(() => (run.failure = "undone"));
 		const undosBefore = this.undos.size();
 		const { by, mode, isProduct } = decider;
-		// The run keeps its edits even after a throw, because `undos` rolls them back.
-		const ran = runFunction(
-			platform,
-			{ role: isProduct ? "product" : "commit", by, mode, keeps: () => true },
-			() => {
-				run = this.run = currentRun();
-				run.extras = this;
-				run.coversDropIns = true;
-				return resultOf(by, change());
-			},
-		);
-		// While the function ran, `profile.data` showed its edits to profiles outside `listed`. Show their previous
-		// data again, since other code must not see those edits before it sees the commit's outcome.
-		for (const { show, side } of this.guests) show?.(side.live.latest);
-		afterWatch?.();
+		const keeps = (): boolean => {
+			// While the function ran, `profile.data` showed its edits to profiles outside `listed`. Show their previous
+			// data again, since other code must not see those edits before it sees the commit's outcome.
+			for (const { show, side } of this.guests) show?.(side.live.latest);
+			afterWatch?.();
+			// The run keeps its edits even after a throw, because `undos` rolls them back.
+			return true;
+		};
+		const ran = runFunction(platform, { role: isProduct ? "product" : "commit", by, mode, keeps }, () => {
+			run = this.run = currentRun();
+			run.extras = this;
+			run.coversDropIns = true;
+			return resultOf(by, change());
+		});
 		this.hasChangedOthers = this.undos.size() > undosBefore;
 		if (!ran.ok || run.rejection !== undefined) return ran;
 		const checked = noYield(() => this.checks.forEach((check) => check(this.hasChangedOthers)));

@@ -27,6 +27,8 @@ export class Mailbox<T extends object> {
 	private readonly done: Set<string>;
 	/** The ids of the processed messages whose function failed. */
 	private readonly refused = new Set<string>();
+	/** The ids of the messages that are being applied. They stay after a script timeout, so that it does not recur. */
+	private readonly begun = new Set<string>();
 
 	/** `taken` are the messages in `Inbox` that the load has already applied to the data. */
 	public constructor(
@@ -53,10 +55,12 @@ export class Mailbox<T extends object> {
 	 */
 	public deliver(current: DeepReadonly<T>, version = 0, recipient?: object): DeepReadonly<T> | undefined {
 		if (this.waiting.isEmpty()) return undefined;
-		const fresh = this.waiting.filter(({ Id }) => !this.done.has(Id));
+		const fresh = this.waiting.filter(({ Id }) => !this.done.has(Id) && !this.begun.has(Id));
 		this.waiting = [];
 		if (fresh.isEmpty()) return undefined;
+		for (const { Id } of fresh) this.begun.add(Id);
 		const { data, taken, refused } = this.rules.deliver(this.key, current, fresh, recipient);
+		for (const { Id } of fresh) this.begun.delete(Id);
 		for (const { Id } of [...taken, ...refused]) this.done.add(Id);
 		for (const { Id } of refused) this.refused.add(Id);
 		for (const { Id } of taken) this.versions.set(Id, version);

@@ -115,8 +115,9 @@ export class OpenDraft implements Closable {
 			snapshot: outer !== false && outer.snapshot,
 		};
 		const draft = setmetatable(fields, OpenDraft as LuaMetatable<object>) as unknown as OpenDraft;
-		host.setDraft(draft);
+		// List it first, so that it is closed even after a script timeout.
 		opened.push(draft);
+		host.setDraft(draft);
 		return draft;
 	}
 
@@ -127,8 +128,8 @@ export class OpenDraft implements Closable {
 	public linger(staged: StagedData): void {
 		this.staged = staged;
 		this.takesWrites = false;
-		this.host.setDraft(this);
 		opened.push(this);
+		this.host.setDraft(this);
 	}
 
 	public close(): void {

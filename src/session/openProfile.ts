@@ -5,13 +5,22 @@ import { Attachments } from "../record/payload";
 import { Err, err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { runOutside, saveOutside } from "../util/deciding";
-import { currentRun, hasEditedOthers, onRollback, Role, runFunction, running } from "../util/functionRun";
+import {
+	currentRun,
+	hasEditedOthers,
+	onRollback,
+	repairIfTimedOut,
+	Role,
+	runFunction,
+	running,
+} from "../util/functionRun";
 import { gameCallsOf } from "../util/gameCalls";
 import { isUndoable, noYield, opened, Ran, valueOf } from "../util/noYield";
 import { OrderedSignal } from "../util/orderedSignal";
 import { deliverPending, events } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
+import { runSteps, scriptTimeoutsOf, Step, unwrapEnding, withCleanup } from "../util/scriptTimeouts";
 import { Signal } from "../util/signal";
 import { logWarning } from "../util/warnings";
 import { BlindUpdates, isBlind } from "./blindUpdates";
@@ -105,6 +114,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	 * then. A thread that an edit has spawned gets false, since it can wait for that edit.
 	 */
 	public static isInFunction(value: unknown): boolean {
+		repairIfTimedOut();
 		return value instanceof OpenProfile && ((value.isUpdating && isUndoable()) || value.isDeciding());
 	}
 
@@ -127,6 +137,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		step: EscrowStep,
 	): Result<DeepReadonly<D>> {
 		const own = profile as OpenProfile<D>;
+		repairIfTimedOut();
 		own.blindUpdates.isOutdated = true;
 		return own.apply(what, change, by, step);
 	}
@@ -139,7 +150,10 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const { task: taskLibrary } = store.platform;
 		this.key = session.name.key;
 		this.shown = dataFieldOf(this, session.name, gate.forGame(session.live.latest), store.platform);
-		const [metatable, redirect] = dataRedirectOf(this, this.shown, () => (this.draft as OpenDraft).read());
+		const [metatable, redirect] = dataRedirectOf(this, this.shown, () => {
+			repairIfTimedOut();
+			return this.draft !== false ? this.draft.read() : this.shown.data;
+		});
 		this.blindUpdates = new BlindUpdates(store.platform, session.name);
 		this.drafting = {
 			name: session.name,
@@ -165,6 +179,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>> {
 		checkColon(this, OpenProfile);
 		const edit = readEdit("profile.edit", change, path);
+		repairIfTimedOut();
 		if (this.draft !== false && this.draft.takesWrites) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
 		return this.apply("profile.edit", updateFor(edit, this.drafting), change);
 	}
@@ -196,6 +211,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		checkColon(this, OpenProfile);
 		if (!typeIs(change, "function"))
 			error("Baton: profile.update needs a function that gets the data and returns the new data", 2);
+		repairIfTimedOut();
 		if (this.draft !== false && this.draft.takesWrites)
 			return this.draft.update(change as Callback) as Result<DeepReadonly<T>>;
 		return this.apply("profile.update", (data) => this.updated(change, data), change);
@@ -204,6 +220,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public save(): Result<undefined> {
 		checkColon(this, OpenProfile);
 		const { session } = this;
+		repairIfTimedOut();
 		this.refuseWhileDeciding("profile.save");
 		const { platform } = session.context.store;
 		const save = (): Result<undefined> => gameCallsOf(platform).track(() => session.save());
@@ -278,12 +295,17 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				`Baton: ${what} was called inside the function given to profile.update. Use edit, which allows that`,
 				4,
 			);
-		if (this.session.state.kind === "reserved" && this.staged() === undefined) this.refuseWhileDeciding(what, 5);
+		if (this.session.state.kind === "reserved") {
+			// An edit on top of an interrupted commit would be dropped with it.
+			if (!running.run) scriptTimeoutsOf(this.session.context.store.platform).repair();
+			if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
+		}
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
 	}
 
 	private applyToField(change: FieldChange): Result<DeepReadonly<T>> {
+		repairIfTimedOut();
 		if (this.draft !== false && this.draft.takesWrites)
 			return this.draft.changeField(change) as Result<DeepReadonly<T>>;
 		const { gate } = this.session.context;
@@ -310,7 +332,6 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		const { gate, store } = this.session.context;
 		const refusal = this.refusal(what);
 		if (refusal !== undefined) return refusal;
-		this.isUpdating = true;
 		const before = (running.run && this.staged()) || this.session.live.latest;
 		const keeps =
 			step === undefined
@@ -322,6 +343,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 			store.platform,
 			{ role: step?.role ?? "edit", by, mode: gate, keeps },
 			(): Result<DeepReadonly<T>> => {
+				this.isUpdating = true;
 				const changed = change(gate.forGame(before));
 				this.isUpdating = false;
 				if (gate.isAllOrNothing) rejection = currentRun().rejection;
@@ -428,22 +450,23 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		return !this.releasingHandlers.isEmpty();
 	}
 
-	public runReleasingHandlers(): void {
-		const { platform } = this.session.context.store;
-		for (const handler of this.releasingHandlers) {
-			gameCallsOf(platform).releasingHandlers += 1;
-			const ran = noYield(() => handler(this), platform.task.cancel);
-			gameCallsOf(platform).releasingHandlers -= 1;
-			if (ran.ok) continue;
-			const what = ran.yielded
-				? "yielded, so the rest of it did not run. It must not yield"
-				: `threw: ${ran.message}`;
-			logWarning(
-				platform,
-				"callback_failed",
-				badHandler(this.session.name, `${what}\n${ran.traceback}`),
-				this.session.name,
-			);
-		}
+	/** Calls `finish` after the last handler, even if one has a script timeout. */
+	public runReleasingHandlers(finish: Step): void {
+		const steps = this.releasingHandlers.map((handler) => () => this.runReleasingHandler(handler));
+		runSteps(this.session.context.store.platform, [...steps, finish]);
+	}
+
+	private runReleasingHandler(handler: (profile: Profile<T>) => void): void {
+		const { name, context } = this.session;
+		const { platform } = context.store;
+		const calls = gameCallsOf(platform);
+		const run = (): Ran<void> => noYield(() => handler(this), platform.task.cancel);
+		calls.releasingHandlers += 1;
+		const ran = unwrapEnding(withCleanup(platform, run, () => (calls.releasingHandlers -= 1)));
+		if (ran.ok) return;
+		const what = ran.yielded
+			? "yielded, so the rest of it did not run. It must not yield"
+			: `threw: ${ran.message}`;
+		logWarning(platform, "callback_failed", badHandler(name, `${what}\n${ran.traceback}`), name);
 	}
 }

@@ -5,10 +5,12 @@ import { BatonError, signed } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
+import { repairIfTimedOut } from "../util/functionRun";
 import { invariant, isBroken, reportBug } from "../util/invariant";
 import { Operation } from "../util/operation";
 import { BackOff, Retry } from "../util/retry";
 import { MOMENT_SECONDS } from "../util/timing";
+import { Ending, runSteps, unwrapEnding, withCleanup } from "../util/scriptTimeouts";
 import { Waiter } from "../util/waiter";
 import { Worker } from "../util/worker";
 import { WriteKind } from "./state";
@@ -223,16 +225,17 @@ export class WriteQueue {
 	 * flight hangs, `patience` selects how long to wait for it. Yields. Rethrows the errors of `work`.
 	 */
 	public take<R>(work: () => R, patience: Patience = "save"): R {
-		const ended = new Waiter<() => R>(this.platform);
+		const ended = new Waiter<Ending<R>>(this.platform);
 		const step = (): void => {
-			const [isOk, result] = pcall(work);
-			if (!isOk) this.endIfBroken(result);
-			ended.resolve(() => (isOk ? result : error(result, 0)));
+			withCleanup(this.platform, work, (ending) => {
+				if (!ending.ok) this.endIfBroken(ending.thrown);
+				ended.resolve(ending);
+			});
 		};
 		this.steps = [...this.steps, step];
 		this.overtakeIfLate(patience);
 		this.wake();
-		return ended.wait()!();
+		return unwrapEnding(ended.wait()!);
 	}
 
 	/** Sends one update. Yields until it returns, times out, or is abandoned for a newer write. */
@@ -322,6 +325,7 @@ export class WriteQueue {
 
 	/** Runs one step, write or pause. Returns false if there is nothing to do. */
 	private turn(): boolean {
+		repairIfTimedOut();
 		const [step] = this.steps;
 		if (step !== undefined) {
 			this.steps = this.steps.filter((other) => other !== step);
@@ -390,7 +394,10 @@ export class WriteQueue {
 		for (const each of this.asked) (isMeant(each) ? meant : others).push(each);
 		this.asked = others;
 		return (answer) => {
-			for (const { reply } of meant) reply.resolve(answer);
+			if (meant.isEmpty()) return;
+			const replies = meant.map((each) => () => each.reply.resolve(answer));
+			// A caller's script timeout also ends the queue's thread, although a release may be waiting.
+			runSteps(this.platform, [...replies, (isInterrupted) => isInterrupted && this.wake()]);
 		};
 	}
 }

@@ -4,6 +4,7 @@ import { Lost } from "../record/write";
 import { err, ok, Result } from "../result";
 import { roomFor } from "../tails/budget";
 import { Changes } from "../util/changes";
+import { repairIfTimedOut } from "../util/functionRun";
 import { inOwnThread } from "../util/ownThread";
 import { logWarning } from "../util/warnings";
 import { Adoption, AdoptionHost } from "./adoption";
@@ -221,6 +222,7 @@ export class SessionCore<T extends object>
 	}
 
 	public leave(): void {
+		repairIfTimedOut();
 		if (this.state.kind === "parting") return;
 		this.dispatch({ kind: "leave", hasEditsOnTop: this.live.commit?.hasEditsOnTop() });
 	}
@@ -278,8 +280,10 @@ export class SessionCore<T extends object>
 		this.profile.active = isActive(this.state);
 		if (!isHeld(this.state)) this.live.leaveCommit(closedBy(this.state) === undefined);
 		if (this.state.kind !== "parting") return;
-		this.profile.runReleasingHandlers();
-		this.turnTo({ kind: "parted" });
+		this.profile.runReleasingHandlers((isInterrupted) => {
+			if (!isInterrupted) this.turnTo({ kind: "parted" });
+			else if (this.state.kind === "parting") this.dispatch({ kind: "parted" });
+		});
 	}
 
 	public end(event: SessionEvent): void {

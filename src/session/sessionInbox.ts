@@ -4,7 +4,7 @@ import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
 import { Lost, standingOf } from "../record/write";
 import { Result } from "../result";
-import { running } from "../util/functionRun";
+import { repairIfTimedOut, running } from "../util/functionRun";
 import { BackOff } from "../util/retry";
 import { SharedCall } from "../util/sharedCall";
 import { warnOnce } from "../util/warnings";
@@ -90,6 +90,7 @@ export class SessionInbox<T extends object> {
 
 	/** Applies the waiting messages, unless an edit or a commit is running. Does not yield. */
 	public deliver(): void {
+		repairIfTimedOut();
 		const { host, mailbox } = this;
 		const { state, live } = host;
 		// The memory backend responds at once, so this can run inside an edit, whose result or rollback would

@@ -5,6 +5,7 @@ import { Result } from "../result";
 import { Commit } from "../session/commit";
 import { invariant, isBroken, reportBug } from "../util/invariant";
 import { runAll } from "../util/parallel";
+import { Ending, withCleanup } from "../util/scriptTimeouts";
 
 /** The record that decides a two-phase commit: a trade's journal or a transaction's marker. */
 export interface DecisionRecord {
@@ -78,14 +79,16 @@ export function firstProblem(
 	steps: ReadonlyArray<() => BatonError | undefined>,
 ): BatonError | undefined {
 	let problem: BatonError | undefined;
+	const onEnd = (ending: Ending<BatonError | undefined>): void => {
+		if (!ending.ok && isBroken(ending.thrown)) reportBug(platform, ending.thrown);
+		problem ??= ending.ok
+			? ending.value
+			: new BatonError("aborted", `Baton: a step of the commit threw: ${ending.thrown}`);
+		if (problem !== undefined) commit.undo();
+	};
 	runAll(
 		platform,
-		steps.map((step) => () => {
-			const [isOk, found] = pcall(step);
-			if (!isOk && isBroken(found)) reportBug(platform, found);
-			problem ??= isOk ? found : new BatonError("aborted", `Baton: a step of the commit threw: ${found}`);
-			if (problem !== undefined) commit.undo();
-		}),
+		steps.map((step) => () => withCleanup(platform, step, onEnd)),
 	);
 	return problem;
 }

@@ -3,6 +3,7 @@ import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
 import { Extras } from "../session/extras";
 import { perPlatform } from "../util/perPlatform";
+import { Ending, withCleanup } from "../util/scriptTimeouts";
 import { POLL_SECONDS } from "../util/timing";
 import { awaitStart, backpressureOf } from "./backpressure";
 import { LocklessParticipant } from "./locklessParticipant";
@@ -100,15 +101,25 @@ class TxQueue {
 		const keys = leader.lockless.map((each) => each.another());
 		for (const key of keys) key.reserve();
 		const extras = new Extras(this.platform, leader.participants[0].context.markers);
-		const [isOk, replies] = pcall(() => this.commit(leader, keys, extras));
-		extras.end(false);
-		const members = this.groupOf(leader).filter((each) => each.isRunning || (!isOk && each === leader));
+		const commit = (): Replies => this.commit(leader, keys, extras);
+		withCleanup(this.platform, commit, (ending) => {
+			extras.end(false);
+			this.conclude(leader, keys, ending);
+		});
+	}
+
+	private conclude(
+		leader: TxRequest,
+		keys: ReadonlyArray<LocklessParticipant<object>>,
+		ending: Ending<Replies>,
+	): void {
+		const members = this.groupOf(leader).filter((each) => each.isRunning || (!ending.ok && each === leader));
 		for (const key of keys) key.unreserve();
 		// End all reservations before any reply. A caller that resumes may at once use another request's profile, and
 		// would find it busy.
 		for (const member of members) member.unreserve();
 		for (const member of members) {
-			const reply = isOk ? replies.get(member) : (): never => error(replies, 0);
+			const reply = ending.ok ? ending.value.get(member) : (): never => error(ending.thrown, 0);
 			if (reply === undefined || reply === "solo") this.requeue(member, reply === "solo");
 			else this.answer(member, reply);
 		}

@@ -5,9 +5,11 @@ import { backlogOf } from "../session/backlog";
 import { Cooldown } from "../session/cooldown";
 import { Decider, Extras } from "../session/extras";
 import { ReservedPhase } from "../session/state";
+import { repairIfTimedOut } from "../util/functionRun";
 import { gameCallsOf } from "../util/gameCalls";
 import { valueOf } from "../util/noYield";
 import { inOwnThread } from "../util/ownThread";
+import { runSteps, unwrapEnding, withCleanup } from "../util/scriptTimeouts";
 
 /** A profile that a trade or transaction can reserve for its exclusive use. */
 export interface Reservable {
@@ -67,11 +69,10 @@ export function whileReserved<P extends Reservable, R>(
 ): Result<R> {
 	const problem = reserveAll(profiles, busy);
 	if (problem !== undefined) return err(problem);
-	return inOwnThread(platform, () => {
-		const [isOk, result] = pcall(() => gameCallsOf(platform).track(body));
-		for (const profile of profiles) profile.unreserve();
-		return isOk ? result : error(result, 0);
-	});
+	const tracked = (): Result<R> => gameCallsOf(platform).track(body);
+	// Ending a reservation can run the game's listeners, or a purchase that has waited for it.
+	const steps = profiles.map((profile) => () => profile.unreserve());
+	return inOwnThread(platform, () => unwrapEnding(withCleanup(platform, tracked, () => runSteps(platform, steps))));
 }
 
 /**
@@ -79,9 +80,9 @@ export function whileReserved<P extends Reservable, R>(
  * They are kept if the commit is stored or may still be, and otherwise undone. Yields. Rethrows the errors of `body`.
  */
 export function withExtras<R>(extras: Extras, body: () => Result<R>): Result<R> {
-	const [isOk, result] = pcall(body);
-	extras.end(isOk && mayBeStored(result));
-	return isOk ? result : error(result, 0);
+	return unwrapEnding(
+		withCleanup(extras.platform, body, (ended) => extras.end(ended.ok && mayBeStored(ended.value))),
+	);
 }
 
 /** Returns true if a commit with this result is stored, or may still be. */
@@ -102,6 +103,7 @@ export function whileDeciding<R>(
 	decider: Decider,
 	decide: () => R,
 ): R {
+	repairIfTimedOut();
 	const backlog = backlogOf(extras.platform);
 	if (backlog.scanner !== undefined && decider.isProduct !== true) {
 		const [cooldowns, beganAt] = [cooldownsOf(profiles), extras.platform.clock()];

@@ -1,5 +1,5 @@
 import { Platform } from "../platform/platform";
-import { findRun, FunctionRun, isUndone, running, warnOfKeptEdits } from "./functionRun";
+import { findRun, FunctionRun, isUndone, repairIfTimedOut, running, warnOfKeptEdits } from "./functionRun";
 import { gameLine } from "./gameLine";
 import { isUndoable } from "./noYield";
 import { inOwnThread } from "./ownThread";
@@ -16,6 +16,7 @@ export function runOutside<R>(
 	body: (run: FunctionRun | false) => R,
 	cure = "Call it afterwards",
 ): R {
+	repairIfTimedOut();
 	if (isUndoable()) {
 		error(
 			`Baton: ${what} was called inside the function of a purchase, trade, transaction, ` +

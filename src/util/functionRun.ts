@@ -5,6 +5,7 @@ import { gameLine } from "./gameLine";
 import { reportBug } from "./invariant";
 import { Closable, closeOpened, noYield, opened, Ran, Savepoint } from "./noYield";
 import { deliverPending, events } from "./pendingEvents";
+import { scriptTimeoutsOf, TIMEOUT_ERROR, warnOfTimeout } from "./scriptTimeouts";
 import { warnOnce } from "./warnings";
 
 /**
@@ -93,6 +94,9 @@ export function hasSucceeded(ran: Ran<Result<unknown>>): boolean {
  * ends however `body` does. Does not yield or throw.
  */
 export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () => R): Ran<R> {
+	const timeouts = scriptTimeoutsOf(platform);
+	timeouts.endDeadRuns = endDeadRuns;
+	timeouts.watch();
 	const outer = running.run;
 	// A ninth field would double the size of this table, which every edit allocates.
 	const run: FunctionRun = {
@@ -116,6 +120,34 @@ export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () 
 	if (!rules.keeps(ran)) failRun(run);
 	if (outer === false && undoLog.size() + opened.size() > 0) clearStack(run);
 	return ran;
+}
+
+/** Returns the innermost run if a script timeout has interrupted it. */
+function deadRun(): FunctionRun | undefined {
+	const { run } = running;
+	return run !== false && coroutine.status(run.caller) === "dead" ? run : undefined;
+}
+
+/** Ends the interrupted runs as if their functions had thrown. Returns true if there were any. */
+function endDeadRuns(): boolean {
+	const innermost = deadRun();
+	if (innermost === undefined) return false;
+	warnOfTimeout(innermost.platform, `the function at ${gameLine(innermost.by)}, so its call has failed`);
+	closeOpened(0);
+	for (let run = deadRun(); run !== undefined; run = deadRun()) {
+		running.run = run.parent ?? false;
+		if (!run.rules.keeps({ ok: false, yielded: false, message: TIMEOUT_ERROR, traceback: "" })) failRun(run);
+	}
+	undoLog.clear();
+	// The timeout may have been in a listener of an undo event.
+	events.mode = "live";
+	return true;
+}
+
+/** Call this before joining a run or storing its edits. After a script timeout, events can come before the repair. */
+export function repairIfTimedOut(): void {
+	const run = running.run && deadRun();
+	if (run) scriptTimeoutsOf(run.platform).repair();
 }
 
 /** Returns the innermost run. Call this inside the `body` of {@link runFunction}. */

@@ -64,7 +64,11 @@ export const opened: Array<Closable> = [];
 
 /** Closes all of {@link opened} but the first `count`. {@link noYield} does so when its callback returns, throws or yields. */
 export function closeOpened(count: number): void {
-	while (opened.size() > count) opened.pop()!.close();
+	while (opened.size() > count) {
+		// Close it first, since a script timeout can occur between any two calls.
+		opened[opened.size() - 1].close();
+		opened.pop();
+	}
 }
 
 function runEach(): void {

@@ -1,15 +1,13 @@
 import { Platform } from "../platform/platform";
+import { Ending, unwrapEnding, withCleanup } from "./scriptTimeouts";
 import { Waiter } from "./waiter";
 
 /**
  * Runs `body` in a new thread, so that it finishes even if the game cancels the calling thread. Otherwise a lock or
  * reservation could leak. Yields. Rethrows errors from `body`.
  */
-export function inOwnThread<R>(platform: Pick<Platform, "task">, body: () => R): R {
-	const ended = new Waiter<() => R>(platform);
-	platform.task.spawn(() => {
-		const [isOk, result] = pcall(body);
-		ended.resolve(() => (isOk ? result : error(result, 0)));
-	});
-	return ended.wait()!();
+export function inOwnThread<R>(platform: Platform, body: () => R): R {
+	const ended = new Waiter<Ending<R>>(platform);
+	platform.task.spawn(() => withCleanup(platform, body, (ending) => ended.resolve(ending)));
+	return unwrapEnding(ended.wait()!);
 }

@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { Ending, runSteps, withCleanup } from "./scriptTimeouts";
 import { Waiter } from "./waiter";
 import { logWarning } from "./warnings";
 
@@ -10,13 +11,13 @@ export function runAll(platform: Platform, jobs: ReadonlyArray<() => void>, time
 	if (jobs.isEmpty()) return true;
 	const done = new Waiter<true>(platform);
 	let left = jobs.size();
-	for (const job of jobs) {
-		platform.task.spawn(() => {
-			const [worked, why] = pcall(job);
-			if (!worked) logWarning(platform, "background_error", `Baton: ${why}`);
-			left -= 1;
-			if (left === 0) done.resolve(true);
-		});
-	}
+	const onEnd = (ending: Ending<void>): void => {
+		if (!ending.ok) logWarning(platform, "background_error", `Baton: ${ending.thrown}`);
+		left -= 1;
+		if (left === 0) done.resolve(true);
+	};
+	// Start all jobs even after a script timeout in one, or a commit would settle only some of its participants.
+	const starts = jobs.map((job) => () => platform.task.spawn(() => withCleanup(platform, job, onEnd)));
+	runSteps(platform, starts);
 	return done.wait(timeoutSeconds) === true;
 }

@@ -101,6 +101,12 @@ const GAME_CODE = {
 	 */
 	edit_repeated: "warning",
 	/**
+	 * Roblox stopped a function or listener with "Script timeout". Baton treats that as an error of the function, with
+	 * [a few exceptions](exceptions.md).
+	 * @fix Limit the loop that Roblox's error names. Never loop over a client's number without checking it.
+	 */
+	script_timeout: "error",
+	/**
 	 * A function that changes data returned a Promise that had not settled. Baton did not wait for it, so a trade or
 	 * purchase may have been saved with only a part of its changes.
 	 * @fix [Await before or after the call](state-stores.md#promises). Check what the players received.

@@ -2,12 +2,14 @@ import { BoundPosts } from "../../src/dropIn/boundPosts";
 import { Overwrites } from "../../src/dropIn/overwrites";
 import { Extras } from "../../src/session/extras";
 import { LiveData } from "../../src/session/liveData";
+import { ScriptTimeouts } from "../../src/util/scriptTimeouts";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
 const extras = (load: Load) => classOf<Extras>(load, "src/session/extras", "Extras");
 const liveData = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
 const posts = (load: Load) => classOf<BoundPosts>(load, "src/dropIn/boundPosts", "BoundPosts");
+const timeouts = (load: Load) => classOf<ScriptTimeouts>(load, "src/util/scriptTimeouts", "ScriptTimeouts");
 const scriptedOnly = "no function of the search's games does so";
 
 /** What a commit's function does beside changing its own profiles. */
@@ -53,6 +55,12 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => {
 			(load("src/util/functionRun") as { runsAroundEdit: () => Array<never> }).runsAroundEdit = () => [];
 		},
+	},
+	{
+		name: "nothing is cleaned up after a script timeout",
+		rules: ["E29"],
+		scriptedOnly,
+		breaks: (load) => replace(timeouts(load), "repair", () => () => {}),
 	},
 	{
 		name: "a trade's message is freed before the decision",

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { copyFolder } from "../../../../kit/host/copyFolder.js";
 import { buildPlace } from "../../../../kit/host/rojo.js";
 import { growingPrograms, placeOfLine, singleBlocks, textOfProgram } from "../../../../tools/docs/blocks.ts";
+import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { fromRoot } from "../../../../tools/lib/root.ts";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
 import { checkLuauTypes } from "../../../../tools/release/checkTypes.ts";
@@ -68,4 +69,14 @@ test("the Luau example and a script that uses the whole API run on Baton.rbxm", 
 
 test("the manual's Luau code runs on Baton.rbxm", async () => {
 	await runTestProgram({ places: [testPlace, await docsPlace()], program: "gettingStarted" });
+});
+
+test("rule E29: a script timeout counts as an error of the game's function", async () => {
+	const spec = fromRoot("test", "luau", "scriptTimeouts.spec.luau");
+	const service = { Baton: { $path: model }, "scriptTimeouts.spec": { $path: spec } };
+	const game = writeGame(tempFolder(), {
+		"default.project.json": { $className: "DataModel", ServerScriptService: service },
+	});
+	const { code, output } = await runKitSources("test", join(game, "default.project.json"));
+	assert.equal(code, 0, output);
 });
