@@ -129,6 +129,8 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 			},
 			restartScheduled: this.restartScheduled,
 			warn: (message) => {
+				// A crash suspends only the running thread. Baton would report that as a yield of the game's handler.
+				if (!this.alive) return;
 				this.warnings.push(message);
 				note(`warn ${message}`);
 				// Fail the run on a bug report. Match its text too, since early releases have no warning codes.

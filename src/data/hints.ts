@@ -35,7 +35,8 @@ export class Hints {
 				this.platform,
 				"unknown_field",
 				`Baton: ${by} in store "${this.options.name}" added the field "${field}", which neither ` +
-					'"defaults" nor "check" knows. Fix its spelling, or add it to one of them',
+					'"defaults" nor "check" knows. Fix its spelling, or add it to one of them. ' +
+					"For an empty default use false, since Baton cannot see one that is nil",
 				{ store: this.options.name },
 			);
 		}

@@ -309,7 +309,10 @@ export class DataDriver<T extends object> {
 	 */
 	public waitForProfile(player: Player): Result<Profile<T>> {
 		checkColon(this, DataDriver);
-		return withDataHint(this.attached("waitForProfile", player).waitFor(player), "waitForProfile", this.platform);
+		const sessions = this.attached("waitForProfile", player);
+		if ((player as Player | undefined) === undefined)
+			error(`Baton: waitForProfile of "${this.name}" got nil. Pass the Player; a server has no LocalPlayer`, 2);
+		return withDataHint(sessions.waitFor(player), "waitForProfile", this.platform);
 	}
 
 	/**
@@ -409,7 +412,8 @@ export class DataDriver<T extends object> {
 	/**
 	 * Deletes a user's data, for a right-to-erasure (GDPR) request: the record, any save slots, and copies left in the
 	 * journals of interrupted trades. Given a key instead of a user id, it deletes that record. A save slot is a key
-	 * such as `Player_7_slot2` that was loaded with only that user in `userIds`.
+	 * such as `Player_7_slot2` that was loaded with only that user in `userIds`. A user id does not reach other
+	 * keys of `load`, such as `Plot_7`: pass each of those as a string. Erasing a missing record succeeds.
 	 *
 	 * If the user is online on any server, the user is kicked and nothing more is saved. Other players keep what they
 	 * received from the user. Yields.

@@ -23,15 +23,26 @@ export class StudioSlips {
 				platform,
 				"driver_not_attached",
 				`Baton: driver "${store}" has listeners for players' profiles, but has not been attached after ` +
-					`${ATTACH_SECONDS} s, so it loads nobody. Call driver:attach() after connecting them`,
+					`${ATTACH_SECONDS} s, so it loads nobody. Call driver:attach() after connecting them. ` +
+					"Profiles from driver.load are not observed or replicated. For those, remove the listeners, " +
+					"or attach with the option key instead of loading",
 				{ store },
 			);
 		});
 	}
 
-	/** Warns if `method`, which takes a Player, got a user id. */
+	/** Warns if `method`, which takes a Player, got something else. */
 	public expectPlayer(method: string, given: unknown): void {
 		if (typeIs(given, "number")) this.report(method, `the user id ${given}`, "Pass the Player, or use get(userId)");
+		// Correct games pass on the nil of `GetPlayerFromCharacter`, or the false of a condition.
+		else if (this.platform.isStudio && given !== undefined && given !== false && !isPlayer(given)) {
+			const kind = typeIs(given, "Instance") ? given.ClassName : typeOf(given);
+			this.report(
+				method,
+				`a value of type ${kind}`,
+				"Pass the Player. For a character, use GetPlayerFromCharacter",
+			);
+		}
 	}
 
 	/** Warns if `method`, which takes a user id or a key, got a Player. */

@@ -124,10 +124,10 @@ export interface StoreOfProfiles<T extends object, Metadata = object> {
 	 * Runs `change`, which edits the `Data` of these profiles in place, and saves all of its changes atomically, even
 	 * if the server crashes. The profiles may belong to different stores.
 	 *
-	 * `change` must not yield. It may run a moment after the call, so it must check every condition itself. If it
-	 * throws or returns false, the tables are rolled back. Yields until the trade is stored, even through an outage.
-	 * Rethrows an error of `change`. Returns true on success, and otherwise false and a {@link TradeProblem}. After
-	 * `"unfinished"` the tables stay changed, and the sessions have ended.
+	 * `change` must not yield. On a congested server it may run half a minute after the call, so it must check every
+	 * condition itself. If it throws or returns false, the tables are rolled back. Yields until the trade is stored, even
+	 * through an outage. Rethrows an error of `change`. Returns true on success, and otherwise false and a
+	 * {@link TradeProblem}. After `"unfinished"` the tables stay changed, and the sessions have ended.
 	 */
 	TradeAsync(
 		profiles: ReadonlyArray<Trader>,

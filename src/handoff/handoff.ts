@@ -70,6 +70,8 @@ export class Handoff {
 
 	public constructor(platform: Platform, options: HandoffOptions) {
 		checkDot(platform, "Handoff.new", 3);
+		if ((options as HandoffOptions | undefined) === undefined)
+			error("Baton: call it as Handoff.new(platform, options), with robloxPlatform() and the option jobId", 3);
 		// Only warn, since released programs may pass options that were silently ignored.
 		for (const problem of optionProblems("Handoff.new", options, RULES))
 			logWarning(platform, "unknown_option", problem);

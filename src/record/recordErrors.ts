@@ -15,16 +15,19 @@ function untouched(kind: ErrorType, store: string, key: string, what: string): B
 }
 
 /** Returns the error for a record that another server has locked. */
-export function lockedElsewhere(store: string, key: string, lock: StoredLock): BatonError {
+export function lockedElsewhere(store: string, key: string, lock: StoredLock, waitsForLock = false): BatonError {
 	if (lock.Tx === true) {
 		const busy =
 			`Baton: "${key}" in store "${store}" is locked by a transaction of server ${lock.JobId} ` +
 			"and was left untouched. Such a lock lasts only seconds, so try again.";
 		return new BatonError("profile_locked", busy, { store, key, holder: holderOf(lock) });
 	}
+	const fix = waitsForLock
+		? "If it opened the key with driver.load, it must call profile.release, for example in onReleaseRequested."
+		: "A load asks it to, or detects its crash, only with waitForLock.";
 	const message =
 		`Baton: profile is locked by another server (${lock.JobId}): "${key}" in store "${store}" was left untouched. ` +
-		`Try again once that server has released it. A load asks it to, or detects its crash, only with waitForLock.`;
+		`Try again once that server has released it. ${fix}`;
 	return new BatonError("profile_locked", message, { store, key, holder: holderOf(lock) });
 }
 

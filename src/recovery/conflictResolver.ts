@@ -186,7 +186,7 @@ export class ConflictResolver<T extends object> {
 
 	private held(lock: StoredLock, needsStoreTime: boolean, needsPresence: boolean): Step {
 		const { context, request } = this;
-		const again = lockedElsewhere(context.store.name, request.key, lock);
+		const again = lockedElsewhere(context.store.name, request.key, lock, request.waitsForLock);
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
 		const step = this.takeover.onHeld(lock, needsPresence);
 		if (lock.Tx === true && request.memory.locks.secondsOf(lock.Turn) >= (lock.Expires ?? COMMIT.lease)) {

@@ -64,6 +64,8 @@ export interface ResolveRequest {
 	readonly watchDeadline?: (lock: StoredLock) => number | "skip" | undefined;
 	/** True if the caller itself asks the holder of a session lock to release it. */
 	readonly asksHolder?: boolean;
+	/** True for a load that waits for a session lock, whose error must not suggest that. */
+	readonly waitsForLock?: boolean;
 	/** Returns the caller's evidence that the lock's holder has stopped or released it, if any. Does not yield. */
 	readonly evidence?: () => Evidence | undefined;
 	/** Called before each retry. Returns an error to give up. May yield, unless `next.atOnce` is set. */

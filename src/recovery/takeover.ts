@@ -106,8 +106,8 @@ export class LockTakeover<T extends object> {
 	/** Handles a try that found `lock` held. If it `isExpired`, yields to find out whether its holder still runs. */
 	public onHeld(lock: StoredLock, isExpired: boolean): Step {
 		const { store, observer } = this.context;
-		const { key, operation, asksHolder, watchDeadline } = this.request;
-		const again = lockedElsewhere(store.name, key, lock);
+		const { key, operation, asksHolder, waitsForLock, watchDeadline } = this.request;
+		const again = lockedElsewhere(store.name, key, lock, waitsForLock);
 		this.stop();
 		if (lock.Presence === undefined || observer === undefined) return { again, atOnce: false };
 		const watch = this.server().lives.watchOf(lock.JobId);

@@ -53,7 +53,8 @@ export function reportTakenLock<T extends object>(
 		proof?.isOverdue === true
 			? "which has not responded, and whose heartbeat cannot be read"
 			: `which has not written it for over ${staleAfter(lock, context)} s`;
-	const why = verdict === "stopped" ? "which has stopped" : staleBy;
+	const endedBy = verdict === "stopped" ? "which has stopped" : staleBy;
+	const why = context.takesAnyLock ? "another play test in Studio" : endedBy;
 	const loss = gap !== undefined ? `. Its unsaved changes may be lost: ${gap}. Check this player's data` : "";
 	if (gap !== undefined) metric("tails.uncovered", 1, { cause: "missing" });
 	if (lock.Presence !== undefined) server?.sweep.plan(lock.JobId);

@@ -222,6 +222,12 @@ export function changedBy(change: (data: never, second: never) => object, data: 
 		: resultOf(change, change(data as never, call.second as never));
 }
 
+/** Returns true if {@link editing} created `change` without a path, so that it copies all of its argument. */
+export function copiesArgument(change: Callback): boolean {
+	const edit = wrapped.get(change);
+	return edit !== undefined && edit.keys === undefined;
+}
+
 /** Wraps `owner` so that `onOpen` receives each draft that it opens. */
 export function watchingDrafts(owner: DraftOwner, onOpen: (draft: JoinedDraft) => void): DraftOwner {
 	return {

@@ -112,6 +112,7 @@ export class LockWait<T extends object> {
 			abandons,
 			operation,
 			watchDeadline: (lock) => this.other?.watchDeadline?.(lock),
+			waitsForLock,
 			asksHolder: waitsForLock && context.handoff !== undefined,
 			evidence: () => this.holder?.evidence() ?? this.other?.evidence?.(),
 			pause: (why, following) => (this.pause(why, following) ? undefined : why),

@@ -35,7 +35,8 @@ export interface Profile<T extends object> {
 	readonly onReleased: BatonSignal<[]>;
 	/**
 	 * Fires when another server requests the lock of a profile that has no player. Call `release` if you no longer need
-	 * it. Baton releases a player's profile automatically, because that player has joined the other server.
+	 * it. It fires again while that server waits. Baton releases a player's profile automatically, because that player
+	 * has joined the other server.
 	 */
 	readonly onReleaseRequested: BatonSignal<[requesterJobId: string]>;
 	/**
@@ -102,7 +103,7 @@ export interface Profile<T extends object> {
 	/**
 	 * Saves the data and releases the session lock. It first waits for a trade or transaction of the profile, and runs
 	 * the `onReleasing` handlers. Yields until the data is stored. Does nothing if the profile is already released, or
-	 * if it is called from an `onReleasing` handler or a cleanup of `observe`.
+	 * if it is called from this profile's own `onReleasing` handler or cleanup of `observe`.
 	 *
 	 * Errors:
 	 * - `roblox`: the DataStore still fails after retries at 1, 2, 4 and 8 s. Baton keeps retrying until the server
@@ -141,7 +142,7 @@ export interface Profile<T extends object> {
 	/**
 	 * Calls `handler` before the last save, as the last chance to edit the data. `driver.profileOf` still returns the
 	 * profile there. It must not yield. If it throws, Baton logs a warning and still saves. Returns a function that
-	 * removes the handler.
+	 * removes the handler. Other profiles may already be released by then, so check the result of editing one.
 	 */
 	onReleasing(handler: (profile: Profile<T>) => void): () => void;
 }

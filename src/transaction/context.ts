@@ -1,4 +1,5 @@
 import {
+	copiesArgument,
 	Draft,
 	DraftOwner,
 	editedTogether,
@@ -194,6 +195,12 @@ export class Staging implements TransactionContext {
 	 */
 	public run(extras: Extras): unknown {
 		const { process } = this;
+		if (copiesArgument(process))
+			error(
+				"Baton: the function of Baton.transaction gets a context, so do not wrap it in editing(). " +
+					"Call ctx:edit(profile, change) in it, or use driver:transaction",
+				0,
+			);
 		// Start here, since the draft of a `ctx.edit` or `ctx.set` inside another edit closes with that edit.
 		for (const each of this.participants) this.watchReads(each, each.context.gate.forGame(each.data()));
 		const returned: unknown = resultOf(process, process(this));

@@ -12,12 +12,13 @@ const STUDIO = {
 	/**
 	 * A driver has `onReady` listeners, observers, `leaderstats` or `replicate`, but was not attached within 20 s, so it
 	 * loads no players. Only Studio warns of this.
-	 * @fix Call `attach` after connecting the listeners.
+	 * @fix Call `attach` after connecting the listeners. Profiles from `load` are not observed or replicated, so for one
+	 * record per player, attach the driver instead of loading.
 	 */
 	driver_not_attached: "warning",
 	/**
-	 * `get` was given a Player, or `profileOf`, `waitForProfile` or `releaseForTeleport` a user id, so it found no
-	 * profile. Only Studio warns of this.
+	 * `get` was given a Player, or `profileOf`, `waitForProfile` or `releaseForTeleport` something else, such as a user
+	 * id or a character. It then finds no profile. Only Studio warns of this.
 	 * @fix Pass `player.UserId` to `get`, and the Player to the others.
 	 */
 	player_or_id: "warning",
@@ -29,7 +30,8 @@ const STUDIO = {
 	message_to_wrong_key: "warning",
 	/**
 	 * An edit or `starter` added a top-level field that neither `defaults` nor `check` knows. Only Studio warns of this.
-	 * @fix Fix the spelling, or add the field to `defaults` or `check`.
+	 * @fix Fix the spelling, or add the field to `defaults` or `check`. For an empty default use `false`, since Baton
+	 * cannot see one that is nil.
 	 */
 	unknown_field: "warning",
 	/**
@@ -162,8 +164,9 @@ const GAME_CODE = {
 	 */
 	data_assigned: "warning",
 	/**
-	 * Code read ProfileStore's `Data` or `Save` from a `DataDriver`'s profile, or `data` from the result of a load.
-	 * @fix Use `profile.data`, `profile.save` or `result.value.data` at the line in the traceback.
+	 * Code read ProfileStore's `Data` or `Save` from a `DataDriver`'s profile, or `data` or a method such as `edit` from
+	 * the result of a load.
+	 * @fix Use `profile.data`, `profile.save` or `result.value` at the line in the traceback.
 	 */
 	data_misspelled: "warning",
 	/**
@@ -269,7 +272,8 @@ const SESSIONS = {
 	created_at_shutdown: "warning",
 	/**
 	 * Two copies of Baton on one server open the same profiles. They compete for the session locks like two servers, so
-	 * players are kicked or loads fail. Each Actor that requires your data module gets its own copy.
+	 * players are kicked or loads fail. Each Actor that requires your data module gets its own copy. In a place
+	 * that `SavePlaceAsync` has saved, this is a false alarm, caused by Baton's saved attributes on `ServerStorage`.
 	 * @fix Attach and load in one script outside any Actor. Other copies can send messages and peek.
 	 */
 	second_copy: "error",
@@ -292,7 +296,7 @@ const LOCKS = {
 	/**
 	 * The previous server crashed, froze or lost its connection, and the player gets the last state that it logged or
 	 * saved. That state is normally [a few seconds old](ship.md#guarantees). After an outage it can be as
-	 * old as the outage, which this server cannot see.
+	 * old as the outage, which this server cannot see. In Studio, another play test had the lock.
 	 * @fix If this is frequent, find out why your servers crash.
 	 */
 	lock_taken: "info",

@@ -49,6 +49,19 @@ local function supplyServices(game: any, services: Supplied)
 	end
 end
 
+-- Returns the fix for a `path` that names no instance of the class `kind`.
+local function adviceFor(game: any, path: string, kind: string): string
+	local other = game:FindFirstChild(path, true)
+	if other and kind == "RemoteEvent" and other:IsA("RemoteFunction") then
+		return `"{path}" is a RemoteFunction, so use invoke.`
+	elseif other and kind == "RemoteFunction" and other:IsA("BaseRemoteEvent") then
+		return `"{path}" is a RemoteEvent, so use fire.`
+	end
+	local slashed = string.gsub(string.gsub(path, "^game[./]", ""), "%.", "/")
+	local spelling = if slashed ~= path then ` Write a path with slashes, as in "{slashed}".` else ""
+	return `Check the name, and that it exists by now.{spelling}`
+end
+
 return function(scheduler, place: number?, onPrint: ((string) -> ())?)
 	local host = { follow = scheduler.follow, wait = scheduler.task.wait, open = servers.open, print = onPrint or print }
 
@@ -57,6 +70,9 @@ return function(scheduler, place: number?, onPrint: ((string) -> ())?)
 		local waits = ""
 		local traces = {}
 		local model = servers.model(options.place or place or 1, server, options.print, nil, function(text)
+			if not server.alive then
+				return
+			end
 			traces[text] = traces[text] or debug.traceback()
 			server.platform.warn(text)
 			options.print(text)
@@ -100,7 +116,7 @@ return function(scheduler, place: number?, onPrint: ((string) -> ())?)
 					names[index] = `"{others[index].Name}"`
 				end
 				local known = if #names > 0 then `. It has {table.concat(names, ", ")}` else ""
-				error(`the game has no {kind} "{path}" on this server{known}. Check the name, and that it exists by now.{waits}`, 0)
+				error(`the game has no {kind} "{path}" on this server{known}. {adviceFor(game, path, kind)}{waits}`, 0)
 			end
 			local paths = {}
 			for index, instance in ipairs(all) do

@@ -352,7 +352,10 @@ export function erasing(desk: Desk, { purge, access }: Request): Action {
 		isIdPerList: true,
 		againNote: "erased before, and stored again by a backup or by new play",
 		preview: async ({ who }) => {
-			if (typeof who !== "number") throw new UsageError(`baton erase needs a user id, not "${who}"`);
+			if (typeof who !== "number")
+				throw new UsageError(
+					`baton erase needs a user id, not "${who}". Erase a key with driver.erase in the game`,
+				);
 			const { now: look, records, ...effects } = await desk.previewErase(who);
 			const others = records.filter((key) => key !== look.key);
 			const lines = [

@@ -1,4 +1,4 @@
-import { Handoff, transaction } from "../../../src";
+import { editing, Handoff, transaction } from "../../../src";
 import { DriverOptions } from "../../../src/driver/options";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
@@ -160,4 +160,65 @@ export = () => {
 			});
 		}
 	});
+
+	it("Studio warns of a character in place of a Player, but not of profileOf(nil)", () =>
+		simulate({}, (world) => {
+			const { lobby } = open(world, true);
+			const { driver } = lobby.attach();
+			same(driver.profileOf(undefined as never), undefined, "the profile of nil");
+			same(warnings(lobby, "player_or_id").size(), 0, "the warnings for nil");
+			same(driver.profileOf(new Instance("Model") as never), undefined, "the profile of a character");
+			expectText(warnings(lobby, "player_or_id")[0], "Model", "GetPlayerFromCharacter");
+			thrownBy(() => driver.waitForProfile(undefined as never), "mixUps.spec", "Pass the Player");
+		}));
+
+	it("a profile's method on a load's result names value", () =>
+		simulate({}, (world) => {
+			const lobby = new Game(world);
+			same((lobby.tryLoad() as { edit?: Callback }).edit, undefined, "the result's edit");
+			expectText(warnings(lobby, "data_misspelled")[0], "result.value:edit");
+		}));
+
+	it("editing in place of a transaction's function names ctx:edit", () =>
+		simulate({}, (world) => {
+			const lobby = new Game(world);
+			const [profile, change] = [lobby.load(), editing(() => true)];
+			thrownBy(() => lobby.run(() => transaction([profile], change as never)), "ctx:edit");
+		}));
+
+	it("Handoff.new without a platform names its arguments", () => {
+		thrownBy(() => new Handoff({ JobId: "j" } as never, undefined as never), "Handoff.new(platform, options)");
+	});
+
+	it("a load that has waited for a lock in vain names release, not waitForLock", () =>
+		simulate({}, (world) => {
+			new Game(world).load("Plot");
+			const other = new Game(world);
+			expectText(failureOf(other.tryLoad("Plot")).message, "waitForLock");
+			const { message } = failureOf(other.tryLoad("Plot", { waitForLock: true }));
+			must(holds(message, "onReleaseRequested") && !holds(message, "waitForLock"), message);
+		}));
+
+	it("Studio says that it took a lock from another play test, and suggests false for a nil default", () =>
+		simulate({}, (world) => {
+			const first = open(world, true).lobby;
+			first.load();
+			first.server.crash();
+			const { lobby } = open(world, true);
+			const profile = lobby.load();
+			expectText(warnings(lobby, "lock_taken")[0], "another play test");
+			lobby.run(() => profile.update((data) => ({ ...data, held: "a" })));
+			expectText(warnings(lobby, "unknown_field")[0], "use false");
+		}));
+
+	it("a crash inside a final handler is not reported as a yield of that handler", () =>
+		simulate({}, (world) => {
+			const lobby = new Game(world);
+			const profile = lobby.load();
+			profile.onReleasing(() => lobby.server.task.spawn(() => lobby.server.crash()));
+			lobby.start(() => profile.release());
+			world.wait(1);
+			must(!lobby.server.alive, "the server has not crashed");
+			same(lobby.server.warnings.join(), "", "the warnings");
+		}));
 };

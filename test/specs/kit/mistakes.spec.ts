@@ -161,4 +161,15 @@ export = () => {
 		expect(lines.size()).to.equal(1);
 		expectText(lines[0], "mistakes.spec:", "with a dot, not a colon: Cloud.new(");
 	});
+
+	it("the wrong kind of remote, and a path with dots, name their fix", () => {
+		const { server } = start();
+		const storage = server.game.GetService("ReplicatedStorage");
+		const create = (server.globals as unknown as { Instance: { new: Callback } }).Instance.new;
+		server.run(() => ["RemoteFunction", "RemoteEvent"].forEach((kind) => create(kind, storage)));
+		const ann = server.join(1);
+		thrownBy(() => ann.fire("RemoteFunction"), "use invoke");
+		thrownBy(() => ann.invoke("RemoteEvent"), "use fire");
+		thrownBy(() => server.require("game.ServerScriptService.Shop"), '"ServerScriptService/Shop"');
+	});
 };
