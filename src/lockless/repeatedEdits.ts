@@ -11,8 +11,10 @@ const withEffects = new WeakSet<Callback>();
  * `allOrNothing`, the first run throws instead. Does not yield.
  */
 export function checkRepeatable(run: FunctionRun, subject: Subject): void {
-	if (!hasEditedOthers(run)) return;
-	const isMistake = run.role === "lenient" ? withEffects.has(run.by) : isAllOrNothing(run);
+	const isRerun = run.role === "lenient";
+	// The first run may have changed a draft around it instead, which the reruns will not find open.
+	if (!run.hasEffect && (isRerun || !hasEditedOthers(run))) return;
+	const isMistake = isRerun ? withEffects.has(run.by) : isAllOrNothing(run);
 	withEffects.add(run.by);
 	if (!isMistake) return;
 	reportMistake(run, {

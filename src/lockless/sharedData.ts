@@ -6,7 +6,16 @@ import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
 import { Changes } from "../util/changes";
-import { afterRollback, currentRun, hasSucceeded, onRollback, Role, runFunction, running } from "../util/functionRun";
+import {
+	afterRollback,
+	currentRun,
+	hasSucceeded,
+	noteEffect,
+	onRollback,
+	Role,
+	runFunction,
+	running,
+} from "../util/functionRun";
 import { Ran, valueOf } from "../util/noYield";
 import { deliverPending, events } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
@@ -102,6 +111,7 @@ export class SharedData<T extends object> implements CommitView {
 			);
 		const before = this.data;
 		if (before === undefined) {
+			if (running.run) noteEffect(() => what !== "profile.set");
 			this.push(change);
 			return ok(undefined);
 		}
@@ -122,6 +132,7 @@ export class SharedData<T extends object> implements CommitView {
 			this.push(change);
 			if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
 			this.setData(ran.value.value);
+			if (running.run) noteEffect(() => this.data !== before);
 			this.announce();
 		}
 		deliverPending();
@@ -223,6 +234,7 @@ export class SharedData<T extends object> implements CommitView {
 		};
 		return runFunction(store.platform, { role, by: change, mode: gate, keeps }, () => {
 			this.isUpdating = true;
+			if (role !== "field") currentRun().hasEffect = false;
 			const changed = resultOf(change, change(gate.forGame(data)));
 			if (role !== "field") checkRepeatable(currentRun(), { store: store.name, key: this.key });
 			const validated = validate(changed);

@@ -2,6 +2,7 @@ import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { followOutside } from "../util/deciding";
+import { noteEffect } from "../util/functionRun";
 import { gameCallsOf } from "../util/gameCalls";
 import { inOwnThread } from "../util/ownThread";
 import { checkOptions, isNumber, Rules, textUpTo } from "../util/options";
@@ -33,6 +34,7 @@ export class OpenMessage<M> implements Message<M> {
 		const { platform } = this.messenger.context.store;
 		const { id, waitSeconds = 0 } = options;
 		const send = (): Result<"applied" | "queued"> => this.messenger.send(envelope.value, id, waitSeconds);
+		noteEffect(() => id === undefined);
 		return followOutside(platform, "message.send", "Send afterwards, or with ctx.send in a transaction", () =>
 			gameCallsOf(platform).track(() => inOwnThread(platform, send), "send"),
 		);

@@ -62,6 +62,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	 */
 	private savepoint?: { readonly before: Snapshot<D>; readonly base: Snapshot<D> };
 	private hasUntoldDrop = false;
+	private isChanging = false;
 	private waits: Array<StableWait> = [];
 	private readonly backlog: Backlog;
 
@@ -79,10 +80,17 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	public change(data: D, isSilent?: boolean): void {
 		const change: Snapshot<D> = { data, version: this.version + 1 };
 		const isIdle = this.backlog.isIdle();
+		this.isChanging = true;
 		this.setLatest(change, isIdle);
 		if (isIdle) this.stabilize(change, false);
 		else this.backlog.add(this, change);
+		this.isChanging = false;
 		if (!isSilent) this.backlog.announce(this);
+	}
+
+	/** Completes a change that a script timeout has interrupted, or a save or release would wait for it forever. */
+	public completeChange(): void {
+		if (this.isChanging) this.change(this.latest, true);
 	}
 
 	/**

@@ -8,6 +8,7 @@ import { runOutside, saveOutside } from "../util/deciding";
 import {
 	currentRun,
 	hasEditedOthers,
+	noteEffect,
 	onRollback,
 	repairIfTimedOut,
 	Role,
@@ -23,6 +24,7 @@ import { sameData } from "../util/sameData";
 import { runSteps, scriptTimeoutsOf, Step, unwrapEnding, withCleanup } from "../util/scriptTimeouts";
 import { Signal } from "../util/signal";
 import { logWarning } from "../util/warnings";
+import { Backlog, backlogOf } from "./backlog";
 import { BlindUpdates, isBlind } from "./blindUpdates";
 import { CommitSide } from "./commitSide";
 import { SessionContext } from "./context";
@@ -81,6 +83,9 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public isUpdating = false;
 	/** The draft that a running function has open. It is `false` instead of undefined, which would be slow to read. */
 	private draft: OpenDraft | false = false;
+	/** The result of the last edit that a rejected inner edit has failed. That rejection has already warned. */
+	private innerFailure?: Err;
+	private readonly backlog: Backlog;
 	private readonly drafting: DraftHost & EditCall;
 	/** The data that `onChanged` last fired with. */
 	private told: DeepReadonly<T>;
@@ -155,6 +160,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 			return this.draft !== false ? this.draft.read() : this.shown.data;
 		});
 		this.blindUpdates = new BlindUpdates(store.platform, session.name);
+		this.backlog = backlogOf(store.platform);
 		this.drafting = {
 			name: session.name,
 			gate,
@@ -179,7 +185,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	public edit(change: (data: Draft<T>) => void, path?: EditPath): Result<DeepReadonly<T>> {
 		checkColon(this, OpenProfile);
 		const edit = readEdit("profile.edit", change, path);
-		repairIfTimedOut();
+		if (running.run) repairIfTimedOut();
 		if (this.draft !== false && this.draft.takesWrites) return this.draft.edit(edit) as Result<DeepReadonly<T>>;
 		return this.apply("profile.edit", updateFor(edit, this.drafting), change);
 	}
@@ -295,17 +301,15 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				`Baton: ${what} was called inside the function given to profile.update. Use edit, which allows that`,
 				4,
 			);
-		if (this.session.state.kind === "reserved") {
-			// An edit on top of an interrupted commit would be dropped with it.
-			if (!running.run) scriptTimeoutsOf(this.session.context.store.platform).repair();
-			if (this.staged() === undefined) this.refuseWhileDeciding(what, 5);
-		}
+		// This edit or its helpers may change a participant of an interrupted commit, and would be dropped with it.
+		if (!running.run && !this.backlog.isIdle()) scriptTimeoutsOf(this.session.context.store.platform).repair();
+		if (this.session.state.kind === "reserved" && this.staged() === undefined) this.refuseWhileDeciding(what, 5);
 		const closed = this.session.editError();
 		return closed && err(this.session.context.gate.refusals.report(closed));
 	}
 
 	private applyToField(change: FieldChange): Result<DeepReadonly<T>> {
-		repairIfTimedOut();
+		if (running.run) repairIfTimedOut();
 		if (this.draft !== false && this.draft.takesWrites)
 			return this.draft.changeField(change) as Result<DeepReadonly<T>>;
 		const { gate } = this.session.context;
@@ -337,7 +341,6 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 			step === undefined
 				? this.endUpdate
 				: (ran: Ran<Result<unknown>>): boolean => this.endUpdate(ran) && step.attach() !== undefined;
-		let rejection = undefined as BatonError | undefined;
 		// Validate inside the run too. Its thread is reused, so its stack has already grown large enough for deep data.
 		const ran = runFunction(
 			store.platform,
@@ -346,8 +349,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 				this.isUpdating = true;
 				const changed = change(gate.forGame(before));
 				this.isUpdating = false;
-				if (gate.isAllOrNothing) rejection = currentRun().rejection;
-				if (rejection !== undefined) return err(rejection);
+				const rejection = gate.isAllOrNothing && currentRun().rejection;
+				if (rejection) return (this.innerFailure = err(rejection));
 				// Check again, since the function may have caused the profile's release.
 				const closedMeanwhile = this.session.editError();
 				if (closedMeanwhile !== undefined) return err(closedMeanwhile);
@@ -359,8 +362,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 		);
 		if (what === "profile.update" && ran.ok && ran.value.success && isBlind(by))
 			this.blindUpdates.note(by, gate.forGame(before), gate.forGame(ran.value.value));
-		// A rejected inner edit has already warned.
-		const result = ran.ok && (rejection !== undefined ? ran.value : this.take(ran.value, before));
+		const result = ran.ok && this.take(ran.value, before);
 		if (!events.pending.isEmpty()) deliverPending();
 		return result || valueOf(ran, `the function given to ${what}`, 4);
 	}
@@ -368,7 +370,8 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	/** Applies validated data to the profile, or reports the validation error. */
 	private take(validated: Result<DeepReadonly<T>>, before: DeepReadonly<T>): Result<DeepReadonly<T>> {
 		const { gate } = this.session.context;
-		if (!validated.success) return err(gate.refusals.report(validated.error));
+		if (!validated.success)
+			return validated === this.innerFailure ? validated : err(gate.refusals.report(validated.error));
 		if (validated.value === before) return ok(this.data);
 		gate.noteUpdate(validated.value, before);
 		this.change(validated.value, before);
@@ -383,6 +386,7 @@ export class OpenProfile<T extends object> implements Profile<T>, DraftOwner {
 	private change(data: DeepReadonly<T>, before: DeepReadonly<T>): void {
 		const { live, context } = this.session;
 		if (!running.run) return live.change(data);
+		noteEffect(() => !sameData(data, before));
 		const extras = extrasOf(context.store.platform);
 		if (extras?.accepts(this.side())) {
 			const show = (shown: object): unknown => (this.shown.data = context.gate.forGame(shown as DeepReadonly<T>));

@@ -75,8 +75,8 @@ export function releasedProfile(name: ProfileName): BatonError {
 		"released",
 		`Baton: ${named(name)} was released, so this server can no longer ` +
 			"change or save it. Check profile.active first. Make a leaving player's last changes in " +
-			"this profile's own onReleasing. Another profile's final handler must edit this one first, " +
-			"and its own only if that succeeds",
+			"this profile's own onReleasing, or in PlayerRemoving before any yield. To move goods between two " +
+			"profiles there, check the result of editing the other one first",
 		name,
 	);
 }

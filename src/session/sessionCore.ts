@@ -108,6 +108,7 @@ export class SessionCore<T extends object>
 	public save(): Result<undefined> {
 		const closed = this.closedError() ?? this.dropped;
 		if (closed !== undefined) return err(closed);
+		this.live.completeChange();
 		if (this.live.isStable()) return this.writes.saveStable();
 		return inOwnThread(this.context.store.platform, () => {
 			const { version } = this.live;
@@ -223,6 +224,7 @@ export class SessionCore<T extends object>
 
 	public leave(): void {
 		repairIfTimedOut();
+		this.live.completeChange();
 		if (this.state.kind === "parting") return;
 		this.dispatch({ kind: "leave", hasEditsOnTop: this.live.commit?.hasEditsOnTop() });
 	}

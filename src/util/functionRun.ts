@@ -52,6 +52,8 @@ export interface FunctionRun {
 	abortedBy?: BatonError;
 	/** With `allOrNothing`, the error of the first rejected edit inside the function. Its call must fail with that. */
 	rejection?: BatonError;
+	/** False while a lockless edit runs, and true once it has changed the values of another profile. */
+	hasEffect?: boolean;
 }
 
 /**
@@ -96,7 +98,7 @@ export function hasSucceeded(ran: Ran<Result<unknown>>): boolean {
 export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () => R): Ran<R> {
 	const timeouts = scriptTimeoutsOf(platform);
 	timeouts.endDeadRuns = endDeadRuns;
-	timeouts.watch();
+	if (!timeouts.isWatching) timeouts.watch();
 	const outer = running.run;
 	// A ninth field would double the size of this table, which every edit allocates.
 	const run: FunctionRun = {
@@ -106,7 +108,7 @@ export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () 
 		caller: coroutine.running(),
 		rules,
 		mark: undoLog.size(),
-		hasStrictDriver: rules.mode?.isStrict === true,
+		hasStrictDriver: rules.mode !== undefined && rules.mode.isStrict,
 		hasNestedCalls: false,
 	};
 	if (outer !== false) {
@@ -224,7 +226,7 @@ export function warnOfKeptEdits({ platform, by, parent }: FunctionRun): void {
 	const text =
 		`Baton: the function at ${gameLine(by)} failed, but its changes to other profiles were kept, ` +
 		"which can duplicate or destroy items. Change them after it has succeeded, or use a " +
-		"transaction. With the driver option strict, a failed edit undoes such changes";
+		"transaction. With the driver option strict or allOrNothing, a failed edit undoes such changes";
 	if (parent === undefined) warnOnce(platform, "partial_edit", text);
 	else platform.task.defer(() => isUndone(parent) || warnOnce(platform, "partial_edit", text));
 }
@@ -236,6 +238,12 @@ export function hasEditedOthers({ mark, savepoints, joined }: FunctionRun): bool
 		savepoints !== undefined &&
 		[...savepoints].some(([draft, { tables }]) => draft !== joined && !tables.isUnchanged())
 	);
+}
+
+/** Sets `hasEffect` of the running lockless edit, if any, to the result of `isChange`. */
+export function noteEffect(isChange: () => boolean): void {
+	const run = findRun(running.run, ({ hasEffect }) => hasEffect !== undefined);
+	if (run !== undefined) run.hasEffect ||= isChange();
 }
 
 /** Registers `undo`, which reverts an edit if a current run is rolled back. It must not fire listeners directly. */

@@ -32,7 +32,7 @@ export class ScriptTimeouts {
 	public readonly cleanups = new Array<Cleanup>();
 	/** Set by `runFunction`. Fails the game's interrupted functions, and returns true if there were any. */
 	public endDeadRuns?: () => boolean;
-	private isWatching = false;
+	public isWatching = false;
 
 	public constructor(private readonly platform: Platform) {}
 

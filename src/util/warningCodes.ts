@@ -98,13 +98,14 @@ const GAME_CODE = {
 	/**
 	 * A lockless edit ran again, as it does at each fetch and flush, and changed another profile for the second time. A
 	 * payment is then made twice. Copying a serial number to a player triggers this too, if another server has taken
-	 * that number meanwhile. With `allOrNothing`, such an edit of a fetched key throws.
+	 * that number meanwhile, or if several queued edits copy to one field. With `allOrNothing`, such an edit of a
+	 * fetched key throws.
 	 * @fix List both profiles in a [transaction](transactions.md). Check what the player received.
 	 */
 	edit_repeated: "warning",
 	/**
 	 * Roblox stopped a function or listener with "Script timeout". Baton treats that as an error of the function, with
-	 * [a few exceptions](exceptions.md).
+	 * [a few exceptions](exceptions.md#script-timeouts).
 	 * @fix Limit the loop that Roblox's error names. Never loop over a client's number without checking it.
 	 */
 	script_timeout: "error",

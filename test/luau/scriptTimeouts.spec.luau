@@ -325,6 +325,17 @@ return function()
 		end
 	end)
 
+	it("a transfer inside one edit does not build on an interrupted trade", function()
+		local cloud, scene = interrupt(openDriver, DRIVER_CASES["in a trade's onChanged listener"], true, 0)
+		scene.server:run(function()
+			scene.cy:edit(function(data)
+				data.coins += 10
+				scene.add(scene.bob, -10)
+			end)
+		end)
+		expectStored(cloud, scene, openDriver, "100 90 110")
+	end)
+
 	it("an interrupted edit is undone before the player that it paid can leave", function()
 		local cloud, scene = interrupt(openDriver, DRIVER_CASES["in an edit"], true, 0)
 		scene.clients[CY]:leave()

@@ -209,6 +209,35 @@ export = () => {
 				});
 		});
 
+		it("also warns if it pays another lockless key, or spawns a send", () => {
+			for (const way of ["fetched", "unread", "send"])
+				withScene({}, (scene) => {
+					const [guild, other] = [scene.guild(), scene.lobby.driver.lockless("Other").unwrap()];
+					if (way === "fetched") other.fetch().unwrap();
+					guild.edit(() => {
+						if (way === "send") scene.lobby.server.task.spawn(() => scene.gift.send(scene.bob.key, 10));
+						else other.increment("coins", 10);
+					});
+					guild.save().unwrap();
+					scene.expectWarnings("edit_repeated");
+				});
+		});
+
+		it("does not warn of idempotent changes", () =>
+			withScene({}, (scene) => {
+				const [guild, other] = [scene.guild(), scene.lobby.driver.lockless("Other").unwrap()];
+				guild.edit(() => {
+					other.set("xp", 7);
+					scene.ann.update((data) => ({ ...data, xp: 7 }));
+					scene.lobby.server.task.spawn(() => scene.gift.send(scene.bob.key, 10, { id: "prize" }));
+				});
+				for (const each of [guild, other]) each.fetch().unwrap();
+				guild.save().unwrap();
+				scene.wait();
+				scene.expectCoins("50, 60, 50");
+				scene.expectWarnings();
+			}));
+
 		it("does not warn if each call changes it only once", () =>
 			withScene({}, (scene) => {
 				const guild = scene.lobby.driver.lockless("Guild").unwrap();
