@@ -11,6 +11,8 @@ permissions:
 jobs:
     search:
         name: ${{ matrix.name }}
+        # The schedule would use up a private repository's free minutes.
+        if: github.event_name != 'schedule' || !github.event.repository.private
         runs-on: ubuntu-latest
         timeout-minutes: 50
         strategy:

@@ -12,6 +12,8 @@ jobs:
     # Each command has a runner to itself, since another one would disturb the benchmarks' timing.
     check:
         name: ${{ matrix.command }}
+        # The schedule would use up a private repository's free minutes.
+        if: github.event_name != 'schedule' || !github.event.repository.private
         runs-on: ubuntu-latest
         timeout-minutes: 300
         strategy:
