@@ -23,7 +23,7 @@ const sendCoins: Scene = { look: ({ ann }) => [ann.coins], wanted: [500] };
 
 /** By the names in `test/node/integration/docs/spending.ts`. */
 export const DOC_SCENES: Readonly<Record<string, Scene>> = {
-	readmeTrade: { ...giveCoins, mayWait: true },
+	readmeCoin: { look: ({ ann, clicks }) => [ann.coins - clicks], wanted: [0] },
 	startedBonus: joinBonus,
 	buyPet: {
 		ann: { coins: 15 },

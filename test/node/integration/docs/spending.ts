@@ -38,7 +38,7 @@ const GIVE = "give(player, friend, 60)";
 
 /** Each with a driver of players has a scene of the same name in `test/impatient/src/docScenes.ts`. */
 const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
-	readmeTrade: { page: "README.md", has: /function giveCoins/, call: "giveCoins(player, friend, 60)" },
+	readmeCoin: { page: "README.md", has: /function collectCoin/, call: "collectCoin(player)" },
 	startedBonus: { page: GROWING_PAGE, has: /onReady/ },
 	buyPet: { page: GROWING_PAGE, has: /function buyPet/ },
 	sellPet: { page: GROWN_PAGE, has: /function sellPet/, call: 'sellPet(player, friend, "Rex", 5)' },
