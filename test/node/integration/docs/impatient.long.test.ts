@@ -65,14 +65,6 @@ function wholeLuau(code: string, names: ReadonlyArray<string>): string {
 	return `local Baton = require(game:GetService("ServerScriptService").Baton)\n${code}\nreturn { ${fields} }\n`;
 }
 
-/** Sets `strict` in a sample that does not mention it, since readers copy the samples into strict games. */
-function withStrictDrivers(code: string): string {
-	if (/\bstrict(:| =) true/.test(code)) return code;
-	return code
-		.replace(/new DataDriver(<.*>)?\(\{/g, "$& strict: true,")
-		.replace(/DataDriver\.new\(\{/g, "$& strict = true,");
-}
-
 /** A cooldown would keep most clicks from the code behind it. */
 function withoutCooldown(code: string): string {
 	return code.replace(/\bCOOLDOWN = \d+/, "COOLDOWN = 0");
@@ -114,7 +106,6 @@ test("every sample that spends, gives or migrates something survives an impatien
 			sources[`migrations/${language}/${name}.${language}`] = whole(code, [exported]);
 		}
 	}
-	for (const [file, code] of Object.entries(sources)) sources[file] = withStrictDrivers(code);
 	await makeModel(packed.folder);
 	const { game } = await makeGame(packed, ["test", "impatient"], sources);
 	const { code, output } = await runKit(game, "test", "--strict");

@@ -94,6 +94,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	},
 	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["openArena"], hasNoScene: true },
 	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
+	transfer: { page: "docs/drafts.md", has: /function collect/, exports: ["collect"], hasNoScene: true },
 	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
 	onGranted: { page: "docs/receipts.md", has: /onGranted/, exports: ["playerData"], hasNoScene: true },
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
