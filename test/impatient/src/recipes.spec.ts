@@ -5,11 +5,13 @@ import { NO_AMOUNTS } from "./crowd";
 interface Data {
 	coins: number;
 	tokens: number;
+	credit: number;
 	level: number;
 }
 
 interface Recipe {
 	readonly playerData: DataDriver<Data>;
+	readonly guilds: DataDriver<{ bank: number }>;
 	readonly sendGift: (player: Player, friendId: unknown) => string;
 	readonly openSlot: (player: Player, slot: unknown) => string;
 	readonly slots: Map<Player, Profile<Data>>;
@@ -52,6 +54,34 @@ export = () => {
 				outcomes.add(`${dataOf(ann).tokens} ${dataOf(bob).coins}`);
 			}
 			expect([...outcomes].sort().join()).to.equal("0 100, 1 0");
+		});
+
+		it(`a guild gets its product once, wherever a server crashes (${language})`, () => {
+			const crashes = new Set<string>();
+			for (const when of ["before", "after"] as const) {
+				for (const crashAt of $range(1, 8)) {
+					const { cloud, first, second, ann, recipeOn, dataOf } = start("guildProduct");
+					const bank = () => second.run(() => recipeOn(second).guilds.peek("Guild_7").unwrap()?.bank ?? 0);
+					let decision = "unanswered";
+					first.crashAtWrite(crashAt, when);
+					first.server.spawn(() => (decision = ann.buy(2345678, "P1")));
+					cloud.wait(10);
+					if (first.isRunning()) first.crash();
+					crashes.add(`${decision} ${bank()}`);
+					ann.join(second);
+					if (decision !== "PurchaseGranted") expect(ann.buy(2345678, "P1")).to.equal("PurchaseGranted");
+					cloud.wait(120);
+					expect(`${dataOf(ann).credit} ${bank()}`).to.equal("0 500");
+				}
+			}
+			expect([...crashes].sort().join()).to.equal("PurchaseGranted 0, PurchaseGranted 500, unanswered 0");
+		});
+
+		it(`a guild gets each of several products that are bought at once (${language})`, () => {
+			const { cloud, first, ann, recipeOn } = start("guildProduct");
+			for (const id of ["P1", "P2", "P1", "P3"]) first.server.spawn(() => ann.buy(2345678, id));
+			cloud.wait(60);
+			expect(first.run(() => recipeOn(first).guilds.peek("Guild_7").unwrap()?.bank)).to.equal(1500);
 		});
 
 		it(`a product's helper and onGranted each pay once (${language})`, () => {

@@ -1,4 +1,4 @@
-import type { Profile } from "@rbxts/baton";
+import type { Message, Profile } from "@rbxts/baton";
 import { Cloud } from "@rbxts/baton-kit";
 
 interface Arena {
@@ -7,16 +7,31 @@ interface Arena {
 }
 
 interface Sample {
+	readonly refund: Message<number>;
 	readonly openArena: (key: string) => Profile<Arena> | undefined;
 }
 
 function start(cloud: Cloud, language: string) {
 	const server = cloud.startServer({ scripts: false });
-	const { openArena } = server.require<Sample>(`ServerScriptService/Game/whole/${language}/shutdown`);
-	return { server, arena: server.run(() => openArena("Arena_1"))! };
+	const { openArena, refund } = server.require<Sample>(`ServerScriptService/Game/whole/${language}/shutdown`);
+	return { server, refund, arena: server.run(() => openArena("Arena_1"))! };
 }
 
 export = () => {
+	it("a loop of plain sends reaches about 25 players at shutdown, as docs/sessions.md says", () => {
+		const cloud = new Cloud();
+		cloud.expectWarning("send_after_close");
+		const { server, refund } = start(cloud, "ts");
+		let sent = 0;
+		server.run(() =>
+			server.game.BindToClose(() => {
+				while (refund.send(sent + 1, 10).success) sent += 1;
+			}),
+		);
+		server.close();
+		expect(sent).to.be.near(25, 3);
+	});
+
 	for (const language of ["ts", "luau"]) {
 		for (const event of ["shutdown", "crash"] as const) {
 			it(`${language}: the shutdown sample refunds each of 30 bets once after a ${event}`, () => {

@@ -92,11 +92,24 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		exports: ["playerData", "openSlot", "slots"],
 		hasNoScene: true,
 	},
-	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["openArena"], hasNoScene: true },
+	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["openArena", "refund"], hasNoScene: true },
 	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
 	transfer: { page: "docs/drafts.md", has: /function collect/, exports: ["collect"], hasNoScene: true },
 	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
-	onGranted: { page: "docs/receipts.md", has: /onGranted/, exports: ["playerData"], hasNoScene: true },
+	onGranted: { page: "docs/receipts.md", has: /bought product/, exports: ["playerData"], hasNoScene: true },
+	guildProduct: {
+		page: "docs/receipts.md",
+		has: /function payGuild/,
+		exports: ["playerData", "guilds"],
+		hasNoScene: true,
+	},
+	plots: {
+		page: RECIPES,
+		has: /function eraseUser/,
+		exports: ["playerData", "plots", "eraseUser"],
+		hasNoScene: true,
+	},
+	finalEdit: { page: "docs/sessions.md", has: /function collectAtEnd/, exports: ["collectAtEnd"], hasNoScene: true },
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
 	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
@@ -138,7 +151,7 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 ];
 
 const CHANGES_DATA =
-	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|account.set\(|\.Data\.\w+ [-+]?= /;
+	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|(account|plot).set\(|\.Data\.\w+ [-+]?= /;
 
 /** Imports and state stores can lose data without any such call. */
 const COPIES_DATA = /fromLapis\(|shareWith|txPatch|shown = atom/;
