@@ -14,6 +14,8 @@ const FIRST_RESULTS = {
 	"session lock": "how-it-works",
 	"data loss": "outages",
 	outage: "outages",
+	gamepass: "receipts",
+	"reset data": "support",
 };
 
 /** The entry that the search must list first for each name. */
