@@ -95,6 +95,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"support#erase": "support#gdpr-erasure",
 	"support#roll-back": "support#rollback",
 	"support#take-back-a-version-with-a-migration": "data#revert-an-update",
+	"testing#values-that-cross-a-remote": "internals/tools#values-that-cross-a-remote",
 	"trades#blocked-profiles": "during-commits#blocked-profiles",
 	"trades#how-it-may-end": "trades#results",
 	"trades#how-long-a-trade-takes": "during-commits#if-the-datastore-fails",
