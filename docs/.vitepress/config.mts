@@ -116,6 +116,7 @@ const INTERNALS = [
 			{ text: "Failure bounds", link: "/internals/bounds" },
 			{ text: "Edge cases of edits", link: "/internals/edits" },
 			{ text: "Edge cases of the tools", link: "/internals/tools" },
+			{ text: "Import formats", link: "/internals/imports" },
 			{ text: "Older releases", link: "/internals/older-releases" },
 			{ text: "Stored formats", link: "/internals/names" },
 			{ text: "Testing Baton", link: "/internals/cloud" },

@@ -64,6 +64,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"headless-tests#let-things-go-wrong": "testing#simulate-play-and-failures",
 	"headless-tests#run-your-first-test": "testing",
 	"how-it-works#why-a-crash-cannot-dupe-items": "how-it-works#how-the-log-prevents-dupes",
+	"importing#from-lyra": "internals/imports#from-lyra",
 	"incidents#after-a-break": "incidents#resume-a-run",
 	"internals/cloud#add-an-excuse": "internals/search#exemptions",
 	"internals/cloud#the-judge-of-edits": "internals/search#what-is-checked",
@@ -95,6 +96,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"support#erase": "support#gdpr-erasure",
 	"support#roll-back": "support#rollback",
 	"support#take-back-a-version-with-a-migration": "data#revert-an-update",
+	"testing#globals-of-a-server": "internals/tools#globals-of-a-server",
 	"testing#values-that-cross-a-remote": "internals/tools#values-that-cross-a-remote",
 	"trades#blocked-profiles": "during-commits#blocked-profiles",
 	"trades#how-it-may-end": "trades#results",
@@ -122,6 +124,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"upgrading#the-kit": "internals/older-releases#the-kit",
 	"upgrading#the-option-api": "internals/older-releases#the-api-option",
 	"values#check-the-data": "values#validate-the-data",
+	"values#when-fill-and-migrations-run": "internals/edits#when-fill-and-migrations-run",
 	...Object.fromEntries(Object.entries(MOVED_ENTRIES).map(([from, to]) => [`reference#${from}`, `reference/${to}`])),
 };
 

@@ -111,7 +111,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	},
 	finalEdit: { page: "docs/sessions.md", has: /function collectAtEnd/, exports: ["collectAtEnd"], hasNoScene: true },
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
-	withoutKit: { page: "docs/testing.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
+	withoutKit: { page: "docs/internals/tools.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
 	sharedRecords: {
 		page: "docs/moving-over.md",
@@ -121,7 +121,13 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	},
 	ownMigrations: { page: "docs/moving-over.md", has: /shareWith[^]*fill/, exports: ["playerData"], hasNoScene: true },
 	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
-	lyra: { page: IMPORTING, has: /txPatch/, exports: ["playerData", "steps"], hasNoScene: true, only: "luau" },
+	lyra: {
+		page: "docs/internals/imports.md",
+		has: /txPatch/,
+		exports: ["playerData", "steps"],
+		hasNoScene: true,
+		only: "luau",
+	},
 	reflex: {
 		page: STORES,
 		has: /rbxts\/reflex/,
