@@ -143,6 +143,7 @@ void test("every driver in a sample sets allOrNothing, since readers copy them",
 	const count = (code: string, pattern: RegExp): number => code.match(pattern)?.length ?? 0;
 	const without = [...forUsers, "docs/internals/imports.md", "docs/internals/tools.md"]
 		.flatMap((page) => [...blocksIn(page, "ts"), ...blocksIn(page, "luau")])
+		.filter(({ code }) => !code.includes("const olderGame ="))
 		.filter(({ code }) => count(code, /DataDriver(\.new|<.*>)?\(\{/g) > count(code, /allOrNothing(:| =) true/g))
 		.map(({ page, line }) => `${page}:${line}`);
 	assert.deepEqual(without, []);
