@@ -2,9 +2,11 @@ import { DataDriver } from "../../../src/driver/dataDriver";
 import { DriverOptions } from "../../../src/driver/options";
 import { OnInit, OnStart, Service } from "./flameworkCore";
 
-export const options: DriverOptions<{ readonly coins: number; readonly hasStarted: boolean }> = {
+export const options: DriverOptions<{ readonly coins: number; readonly visits: number }> = {
 	name: "PlayerData",
-	defaults: { coins: 0, hasStarted: false },
+	defaults: { coins: 0, visits: 0 },
+	starter: { coins: 10 },
+	allOrNothing: true,
 };
 
 @Service()
@@ -18,12 +20,12 @@ export class PlayerData implements OnStart {
 }
 
 @Service()
-export class StartingCoins implements OnInit {
+export class VisitCounter implements OnInit {
 	public constructor(private readonly playerData: PlayerData) {}
 
 	public onInit(): void {
 		this.playerData.driver.onReady.connect((_player, profile) => {
-			profile.update((data) => (data.hasStarted ? data : { ...data, coins: data.coins + 10, hasStarted: true }));
+			profile.increment("visits", 1);
 		});
 	}
 }

@@ -5,7 +5,7 @@ import { Coins, Game, playWith, SETTLE_SECONDS } from "../game";
 import { Network } from "../replication/network";
 import { bind, sourceOf, useReplica } from "./bindings";
 import { Features, SHARES } from "./features";
-import { StartingCoins, options, PlayerData } from "./flamework";
+import { VisitCounter, options, PlayerData } from "./flamework";
 import { unmount } from "./libraries";
 import { atomOf } from "./ownDataClient";
 import { preview } from "./preview";
@@ -87,12 +87,13 @@ export = () => {
 				const player = server.join(1);
 				const profile = server.run(() => {
 					const playerData = new PlayerData();
-					new StartingCoins(playerData).onInit();
+					new VisitCounter(playerData).onInit();
 					playerData.onStart();
 					return playerData.driver.waitForProfile(player).unwrap();
 				});
 				world.wait(0.1);
 				same(profile.data.coins, 10, "the coins");
+				same(profile.data.visits, 1, "the visits");
 			});
 		});
 	});

@@ -152,8 +152,8 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/support.md", has: /bannedUntil/ },
 	// Only defines a message, which the admin CLI sends.
 	{ page: "docs/outside.md", has: /"grant"/ },
-	// A bonus in a form that needs Flamework. A spec of the recipes plays it.
-	{ page: "docs/recipes.md", has: /StartingCoins/ },
+	// A counter in a form that needs Flamework. A spec of the recipes plays it.
+	{ page: "docs/recipes.md", has: /VisitCounter/ },
 ];
 
 const CHANGES_DATA =
