@@ -7,7 +7,7 @@ import { Subject } from "../util/warnings";
 const withEffects = new WeakSet<Callback>();
 
 /**
- * Call this after each run of a lockless update. Warns if a rerun has changed another profile for the second time. With
+ * Checks a finished run of a lockless update. Warns if a rerun has changed another profile for the second time. With
  * `allOrNothing`, the first run throws instead. Does not yield.
  */
 export function checkRepeatable(run: FunctionRun, subject: Subject): void {

@@ -6,16 +6,7 @@ import { err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
 import { Changes } from "../util/changes";
-import {
-	afterRollback,
-	currentRun,
-	hasSucceeded,
-	noteEffect,
-	onRollback,
-	Role,
-	runFunction,
-	running,
-} from "../util/functionRun";
+import { afterRollback, currentRun, noteEffect, onRollback, Role, runFunction, running } from "../util/functionRun";
 import { Ran, valueOf } from "../util/noYield";
 import { deliverPending, events } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
@@ -119,7 +110,7 @@ export class SharedData<T extends object> implements CommitView {
 		const role = what === "profile.increment" || what === "profile.set" ? "field" : "edit";
 		let rejection = undefined as BatonError | undefined;
 		const ran = this.runChange(role, change, before, (changed) => {
-			rejection = currentRun().rejection;
+			if (gate.isAllOrNothing) rejection = currentRun().rejection;
 			if (rejection !== undefined) return err(rejection);
 			// The function, or a thread that it spawned, may have closed the profile.
 			const closed = closedError();
@@ -227,16 +218,17 @@ export class SharedData<T extends object> implements CommitView {
 		validate: (changed: unknown) => Result<DeepReadonly<T>>,
 	): Ran<Result<DeepReadonly<T>>> {
 		const { store, gate } = this.context;
-		const outer = this.isUpdating;
+		const [outer, outerRun] = [this.isUpdating, running.lockless];
 		const keeps = (ran: Ran<Result<DeepReadonly<T>>>): boolean => {
 			this.isUpdating = outer;
-			return hasSucceeded(ran);
+			running.lockless = outerRun;
+			return ran.ok && ran.value.success;
 		};
 		return runFunction(store.platform, { role, by: change, mode: gate, keeps }, () => {
 			this.isUpdating = true;
-			if (role !== "field") currentRun().hasEffect = false;
+			const run = (running.lockless = currentRun());
 			const changed = resultOf(change, change(gate.forGame(data)));
-			if (role !== "field") checkRepeatable(currentRun(), { store: store.name, key: this.key });
+			if (run.hasEffect || run.parent) checkRepeatable(run, { store: store.name, key: this.key });
 			const validated = validate(changed);
 			// A script timeout between the run's end and `keeps` must not leave this set.
 			this.isUpdating = outer;

@@ -52,15 +52,19 @@ export interface FunctionRun {
 	abortedBy?: BatonError;
 	/** With `allOrNothing`, the error of the first rejected edit inside the function. Its call must fail with that. */
 	rejection?: BatonError;
-	/** False while a lockless edit runs, and true once it has changed the values of another profile. */
+	/** True if a lockless edit has changed the values of another profile. */
 	hasEffect?: boolean;
 }
 
-/**
- * The innermost run, and the run in which the innermost `onChanged` listener was called. They are `false` instead of
- * undefined, which would be slow to read.
- */
-export const running: Record<"run" | "aroundListener", FunctionRun | false> = { run: false, aroundListener: false };
+/** The current runs. A missing one is `false` instead of undefined, which would be slow to read. */
+export const running: Record<"run" | "lockless" | "aroundListener", FunctionRun | false> = {
+	/** The innermost run. */
+	run: false,
+	/** The innermost run of a lockless edit. */
+	lockless: false,
+	/** The run in which the innermost `onChanged` listener was called. */
+	aroundListener: false,
+};
 
 /** Functions that revert the edits of all current runs, oldest first. */
 const undoLog = new Array<() => void>();
@@ -242,8 +246,7 @@ export function hasEditedOthers({ mark, savepoints, joined }: FunctionRun): bool
 
 /** Sets `hasEffect` of the running lockless edit, if any, to the result of `isChange`. */
 export function noteEffect(isChange: () => boolean): void {
-	const run = findRun(running.run, ({ hasEffect }) => hasEffect !== undefined);
-	if (run !== undefined) run.hasEffect ||= isChange();
+	if (running.lockless) running.lockless.hasEffect ||= isChange();
 }
 
 /** Registers `undo`, which reverts an edit if a current run is rolled back. It must not fire listeners directly. */
@@ -283,6 +286,7 @@ export function abortCommit(cause: BatonError): void {
 	if (commit !== undefined && !isAllOrNothing(commit)) commit.abortedBy ??= cause;
 }
 
+/** Returns true if the run's own driver has `allOrNothing`, or for a commit any listed one. */
 export function isAllOrNothing({ rules }: FunctionRun): boolean {
 	return rules.mode?.isAllOrNothing === true;
 }
