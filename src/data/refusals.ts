@@ -10,11 +10,12 @@ const MAX_TOLD = 20;
 /** Rejections without their own warning are summarized after this period. */
 const PERIOD_SECONDS = 30;
 
-/** Returns what a warning says about the functions around a rejected edit. */
-function effectOn(runs: ReadonlyArray<FunctionRun>): string {
-	if (runs.some(isAllOrNothing)) return ". The function around it fails too, because of allOrNothing";
-	if (runs.isEmpty() || runs.some(({ abortedBy }) => abortedBy !== undefined)) return "";
-	return ". To make the function around it fail too, set the driver option allOrNothing";
+/** Adds to `text` what becomes of the functions around a rejected edit. */
+function withEffect(text: string, runs: ReadonlyArray<FunctionRun>): string {
+	const [start] = text.gsub("%.$", "");
+	if (runs.some(isAllOrNothing)) return `${start}. The function around it fails too, because of allOrNothing`;
+	if (runs.isEmpty() || runs.some(({ abortedBy }) => abortedBy !== undefined)) return text;
+	return `${start}. To make the function around it fail too, set the driver option allOrNothing`;
 }
 
 /** Warns of rejected edits, since few games check the result. No method yields. */
@@ -51,7 +52,7 @@ export class Refusals {
 			logWarning(
 				platform,
 				"edit_rejected",
-				`Baton: an edit${place} was rejected, so its change was discarded: ${why}${effectOn(runs)}`,
+				`Baton: an edit${place} was rejected, so its change was discarded: ${withEffect(why, runs)}`,
 				cause,
 			);
 		}

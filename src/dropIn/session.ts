@@ -259,7 +259,8 @@ export class Session implements Scanned {
 		runSteps(platform, [
 			() => this.fill(),
 			() => this.expectWriter("end"),
-			// Beside a `DataDriver`, sessions outlast the start of a shutdown. ProfileStore would have ended this one then.
+			// Beside a `DataDriver`, sessions outlast the start of a shutdown. ProfileStore would have ended this
+			// one then.
 			() => this.host.beforeLastSave(isClosing && reason === "Manual" ? "Shutdown" : reason),
 			(isInterrupted) => {
 				if (isInterrupted && this.phase !== "parting") return;

@@ -190,7 +190,9 @@ export class OpenDraft implements Closable {
 				`profile.data at ${gameLine()} does not show the writes to the draft ` +
 				`of the function at ${gameLine(run.by)}`,
 			effect: "A check can then see coins that are already spent",
-			fix: "Set the driver option strict or allOrNothing, read the draft, or write with increment, set or a nested edit",
+			fix:
+				"Set the driver option strict or allOrNothing, read the draft, " +
+				"or write with increment, set or a nested edit",
 			subject: this.host.name,
 		});
 	}

@@ -40,7 +40,9 @@ import { badHandler, discardedBeforeSave, ProfileName } from "./profileErrors";
 import { SessionState } from "./state";
 
 /** The advice in the error for calling a participant's methods inside a commit's function. */
-export const PARTICIPANT_CURE = "Change the data that the function gets instead, which is saved with the commit";
+export const PARTICIPANT_CURE =
+	"Change the data that the function gets instead, which is saved with the commit. " +
+	"In Baton.transaction, use ctx:edit(profile, change)";
 
 /** What an {@link OpenProfile} needs from its session. */
 export interface ProfileHost<T extends object> extends Pick<Profile<T>, "save" | "release" | "reacquire"> {

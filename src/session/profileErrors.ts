@@ -74,9 +74,9 @@ export function releasedProfile(name: ProfileName): BatonError {
 	return new BatonError(
 		"released",
 		`Baton: ${named(name)} was released, so this server can no longer ` +
-			"change or save it. Check profile.active first. Make a leaving player's last changes in " +
-			"this profile's own onReleasing, or in PlayerRemoving before any yield. To move goods between two " +
-			"profiles there, check the result of editing the other one first",
+			"change or save it. Check profile.active first, and in a transfer skip both halves. Make a leaving " +
+			"player's last changes in this profile's own onReleasing, or in PlayerRemoving before any yield. " +
+			"There, edit any other profile first, and go on only if that succeeds",
 		name,
 	);
 }

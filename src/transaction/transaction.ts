@@ -87,7 +87,7 @@ function participantsOf(profiles: unknown): ReadonlyArray<Participant> {
 		if (participant === undefined)
 			error(
 				"Baton: transaction takes profiles that a driver has opened, such " +
-					"as the results of profileOf, load or lockless",
+					"as the results of profileOf. For load or lockless, pass result.value",
 				3,
 			);
 		participants.push(participant);

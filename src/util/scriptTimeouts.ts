@@ -16,6 +16,7 @@ interface Cleanup {
 	readonly run: (ending: Ending<never>) => void;
 }
 
+/** Warns once per server that a timeout has interrupted `what`. Does not yield. */
 export function warnOfTimeout(platform: Platform, what: string): void {
 	const fix = "Limit the loop that Roblox's error names, especially if a client sets its length";
 	warnOnce(platform, "script_timeout", `Baton: a script timeout interrupted ${what}. ${fix}`);

@@ -64,8 +64,8 @@ const GAME_CODE = {
 	/**
 	 * An edit produced data that cannot be stored, exceeds `maxBytes` or fails `check`, or it came after the session
 	 * ended. The change was discarded. The warning names the line of the edit, if Baton can find it.
-	 * @fix Fix the value that the message names. For `released`, check `profile.active` first. To make the function
-	 * around a rejected edit fail too, set [`allOrNothing`](drafts.md#all-or-nothing).
+	 * @fix Fix the value that the message names. For `released`, check `profile.active` first, and in a transfer skip
+	 * both halves. To make the function around a rejected edit fail too, set [`allOrNothing`](drafts.md#all-or-nothing).
 	 */
 	edit_rejected: "warning",
 	/**

@@ -45,7 +45,8 @@ end
 
 -- Three players with 100 coins each, and a guild with 100 more.
 local function openDriver(scene)
-	local driver = scene.Baton.DataDriver.new({ name = "Data", defaults = { coins = 100, isBusy = false }, strict = true })
+	local defaults = { coins = 100, isBusy = false }
+	local driver = scene.Baton.DataDriver.new({ name = "Data", defaults = defaults, strict = true })
 	scene.gift = driver:message("gift", function(data)
 		return if scene.onGift then scene.onGift() else data
 	end)
@@ -167,7 +168,8 @@ local DRIVER_CASES = {
 		buy(scene)
 	end,
 	["in an escrow's take"] = function(scene)
-		scene.Baton.stock(scene.driver, "Sale", { count = 1, take = scene.mint, give = print, refund = print }):run(scene.ann)
+		local steps = { count = 1, take = scene.mint, give = print, refund = print }
+		scene.Baton.stock(scene.driver, "Sale", steps):run(scene.ann)
 	end,
 	["in a message"] = function(scene)
 		scene.onGift = scene.loop
