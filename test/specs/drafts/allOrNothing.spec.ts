@@ -1,13 +1,11 @@
 import { BatonError, DataDriver, editing, escrow, Profile, Result, trade, transaction } from "../../../src";
 import { DriverOptions } from "../../../src/driver/options";
-import { failureOf, must, same } from "../assertions";
+import { expectText, failureOf, must, same, thrownBy } from "../assertions";
 import { Change, COMMITS, Data, defaults, DELIVERIES, forEachWay, petsOf, Scene, withScene } from "./scene";
 
 const OPTION = { allOrNothing: true };
 const NAN = 0 / 0;
 const LARGE_PETS = [{ name: "x".rep(2000) }];
-
-const contains = (text: unknown, part: string): boolean => tostring(text).find(part, 1, true)[0] !== undefined;
 
 function plotsOf({ lobby }: Scene, options: Partial<DriverOptions<Data>>): DataDriver<Data> {
 	return new DataDriver({ name: "Plots", defaults, platform: lobby.server.platform, ...options });
@@ -84,7 +82,7 @@ export = () => {
 				give: () => true,
 				refund: (data) => (data.coins += 1),
 			});
-			must(contains(failureOf(sale.run(ann, "Guild", undefined)).message, bob.key), "decide names no cause");
+			expectText(failureOf(sale.run(ann, "Guild", undefined)).message, bob.key);
 			same(guild.fetch().unwrap().coins, 50, "the guild's coins");
 			scene.expectCoins("50, 50, 50");
 		}));
@@ -185,10 +183,8 @@ export = () => {
 
 	it("implies strict, and throws beside strict: false", () =>
 		withScene(OPTION, (scene) => {
-			const [, thrown] = pcall(() => scene.ann.edit((data) => --data.coins < 0));
-			must(contains(thrown, "which allOrNothing rejects"), `the edit ended with ${thrown}`);
-			const [, problem] = pcall(() => plotsOf(scene, { ...OPTION, strict: false }));
-			must(contains(problem, 'remove "strict"'), `the driver ended with ${problem}`);
+			thrownBy(() => scene.ann.edit((data) => --data.coins < 0), "which allOrNothing rejects");
+			thrownBy(() => plotsOf(scene, { ...OPTION, strict: false }), 'remove "strict"');
 		}));
 
 	describe("a lockless edit that changes another profile", () => {
@@ -255,8 +251,7 @@ export = () => {
 		it("throws with allOrNothing if the key is fetched, and otherwise warns", () =>
 			withScene(OPTION, (scene) => {
 				const guild = scene.guild();
-				const [, thrown] = pcall(() => guild.edit(withdrawal(scene.ann)));
-				must(contains(thrown, "[edit_repeated]"), `the edit ended with ${thrown}`);
+				thrownBy(() => guild.edit(withdrawal(scene.ann)), "[edit_repeated]");
 				same(guild.fetch().unwrap().coins, 50, "the guild's coins");
 				scene.expectCoins("50, 50, 50");
 				const unread = scene.lobby.driver.lockless("Unread").unwrap();
