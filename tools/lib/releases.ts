@@ -18,6 +18,7 @@ export const RELEASES = [
 	"5aea8c09",
 	"eb18529c",
 	"8bfe55f8",
+	"6453bb3d",
 ] as const;
 export type Release = (typeof RELEASES)[number];
 

@@ -77,7 +77,7 @@ export = () => {
 		});
 	});
 
-	for (const release of ["2e3cb52", "7bb660d2", "5aea8c09", "eb18529c", "8bfe55f8"] as const) {
+	for (const release of ["2e3cb52", "7bb660d2", "5aea8c09", "eb18529c", "8bfe55f8", "6453bb3d"] as const) {
 		it(`${release} applies fine patches from a log in form 1`, () => {
 			withBuilds(["today", release], (fresh, old, world) => {
 				const [{ profile }] = USERS.map((user) => fresh.join(user));
