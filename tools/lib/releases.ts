@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { copyFolder } from "../../kit/host/copyFolder.js";
+import { buildOnce } from "./buildOnce.ts";
 import { compile } from "./compile.ts";
 import { StepFailure } from "./failure.ts";
 import { runProgram } from "./process.ts";
@@ -74,9 +74,8 @@ const ONLY_LUAU = {
 	compilerOptions: { declaration: false, incremental: false, tsBuildInfoFile: null },
 };
 
-async function compileRelease(release: Release): Promise<void> {
-	const folder = mkdtempSync(join(tmpdir(), "baton-release-"));
-	try {
+function compileRelease(release: Release): Promise<void> {
+	return buildOnce(releaseBuild(release), async (folder, output) => {
 		await checkOut(release, ["src", "package.json", "tsconfig.json", "default.project.json"], folder);
 		for (const name of ["compiler-types", "types", "services", "t"]) {
 			const path = join("node_modules", "@rbxts", name);
@@ -85,24 +84,18 @@ async function compileRelease(release: Release): Promise<void> {
 		const settings = join(folder, "tsconfig.luau.json");
 		writeFileSync(settings, JSON.stringify(ONLY_LUAU));
 		await compile(`release ${release}`, ["-p", settings, "--type", "package"]);
-		// Renamed last, so that an interrupted copy is not taken for a build.
-		const partial = fromRoot("build", `${release}.partial`);
-		copyFolder(join(folder, "out"), partial);
-		mkdirSync(dirname(releaseBuild(release)), { recursive: true });
-		renameSync(partial, releaseBuild(release));
-	} finally {
-		rmSync(folder, { recursive: true, force: true });
-	}
+		copyFolder(join(folder, "out"), output);
+	});
 }
 
-export function unbuiltReleases(): ReadonlyArray<Release> {
-	return RELEASES.filter((release) => !existsSync(releaseBuild(release)));
+export function unbuiltReleases(releases: ReadonlyArray<Release> = RELEASES): ReadonlyArray<Release> {
+	return releases.filter((release) => !existsSync(releaseBuild(release)));
 }
 
 /** Compiles each earlier release that the history has, once for a checkout. Answers those that have no build. */
-export async function compileReleases(): Promise<ReadonlyArray<Release>> {
-	for (const release of unbuiltReleases()) {
+export async function compileReleases(releases?: ReadonlyArray<Release>): Promise<ReadonlyArray<Release>> {
+	for (const release of unbuiltReleases(releases)) {
 		if (await isInHistory(release)) await step(`compile release ${release}`, () => compileRelease(release));
 	}
-	return unbuiltReleases();
+	return unbuiltReleases(releases);
 }

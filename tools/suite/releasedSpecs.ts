@@ -1,12 +1,12 @@
-import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { copyFolder } from "../../kit/host/copyFolder.js";
 import { buildPlace } from "../../kit/host/rojo.js";
 import { runSpecs, type SpecFailure } from "../host/runSpecs.ts";
+import { buildOnce } from "../lib/buildOnce.ts";
 import { StepFailure } from "../lib/failure.ts";
 import { runProgram } from "../lib/process.ts";
-import { checkOut, compileTestsOf, type Release } from "../lib/releases.ts";
+import { compileTestsOf, type Release } from "../lib/releases.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeSpecPlace, sourceOf } from "../lib/testPlace.ts";
 import { specLimits } from "./specs.ts";
@@ -26,20 +26,12 @@ export interface ExpectedFailure {
 /** Returns a folder with the Rojo project of a release's test place. It is compiled once for a checkout. */
 async function projectOf(release: Release): Promise<string> {
 	const project = fromRoot("build", "released", release);
-	if (existsSync(project)) return project;
-	const folder = mkdtempSync(join(tmpdir(), "baton-released-"));
-	try {
+	await buildOnce(project, async (folder, output) => {
 		await compileTestsOf(release, folder);
-		// Renamed last, so that an interrupted copy is not reused.
-		const partial = `${project}.partial`;
-		await checkOut(release, ["test.project.json"], partial);
-		for (const path of ["build/test", "include", "node_modules"])
-			copyFolder(join(folder, path), join(partial, path));
-		renameSync(partial, project);
-		return project;
-	} finally {
-		rmSync(folder, { recursive: true, force: true });
-	}
+		for (const path of ["test.project.json", "build/test", "include", "node_modules"])
+			copyFolder(join(folder, path), join(output, path));
+	});
+	return project;
 }
 
 /** Builds a place with a release's specs, helpers and emulator, and today's `src`. */
