@@ -1,18 +1,16 @@
 import { Backend } from "../../../src/backend/backend";
 import { simulate } from "../../../kit/cloud/simulate";
 import { expectText, failureOf } from "../assertions";
+import { startWebServer } from "../host";
 import { countOf, expectWrote, increment, put } from "./backends";
 import { GOOD_SERVERS, realBackend } from "./realServers";
-
-const start = __BATON_LOOPBACK;
 
 /** Runs `body` on a server with two backends over one real web server. */
 function scene(
 	kind: (typeof GOOD_SERVERS)[number] | "ignoring" | "untagged",
 	body: (first: Backend, second: Backend) => void,
 ): void {
-	if (start === undefined) error("this host starts no web servers");
-	const url = start(kind);
+	const url = startWebServer(kind);
 	simulate({ seed: 1 }, (world) => {
 		const { platform } = world.startServer();
 		const open = (): Backend => realBackend(world, url)({ platform, store: "Players" });
@@ -21,12 +19,9 @@ function scene(
 }
 
 export = () => {
-	// Studio reaches no web server of its machine from the emulated web.
-	const itReal = start !== undefined ? it : itSKIP;
-
 	for (const kind of GOOD_SERVERS) {
 		describe(`the Http backend over real HTTP, ${kind}`, () => {
-			itReal(`${kind}: writes and reads records on a server that enforces preconditions`, () => {
+			it(`${kind}: writes and reads records on a server that enforces preconditions`, () => {
 				scene(kind, (first, second) => {
 					expect(first.read("k", true).unwrap()).to.equal(undefined);
 					expectWrote(first.update("k", put({ n: 1, text: 'é "q" \n' }, [7], { team: "red" })), true);
@@ -38,7 +33,7 @@ export = () => {
 				});
 			});
 
-			itReal(`${kind}: keeps text as it is, and keys apart`, () => {
+			it(`${kind}: keeps text as it is, and keys apart`, () => {
 				scene(kind, (first) => {
 					const text = 'é "quoted" \\ / \n 😀';
 					first.update("a/b ?é", put({ text })).unwrap();
@@ -47,9 +42,9 @@ export = () => {
 				});
 			});
 
-			itReal(`${kind}: re-runs a transform that another write came before`, () => {
+			it(`${kind}: re-runs a transform that another write came before`, () => {
 				// Both counters run at once: each has read before the other has written.
-				const url = start!(kind);
+				const url = startWebServer(kind);
 				simulate({ seed: 2, profile: "live" }, (world) => {
 					const backends = new Array<Backend>();
 					let done = 0;
@@ -67,7 +62,7 @@ export = () => {
 				});
 			});
 
-			itReal(`${kind}: removes under the record's ETag, and lists keys`, () => {
+			it(`${kind}: removes under the record's ETag, and lists keys`, () => {
 				scene(kind, (first) => {
 					for (const key of ["k", "k/1", "l"]) first.update(key, increment).unwrap();
 					expect(first.listKeys!("k").unwrap().join(" ")).to.equal("k k/1");
@@ -80,7 +75,7 @@ export = () => {
 	}
 
 	describe("the Http backend over real HTTP: what it refuses", () => {
-		itReal("is disabled by a server that ignores preconditions", () => {
+		it("is disabled by a server that ignores preconditions", () => {
 			scene("ignoring", (first) => {
 				const failure = failureOf(first.update("k", increment));
 				expect(failure.retryable).to.equal(false);
@@ -88,7 +83,7 @@ export = () => {
 			});
 		});
 
-		itReal("refuses records of a server that tells no ETag", () => {
+		it("refuses records of a server that tells no ETag", () => {
 			scene("untagged", (first) => {
 				expectWrote(first.update("k", increment), 1);
 				const failure = failureOf(first.update("k", increment));

@@ -2,15 +2,14 @@ import { httpBackend } from "../../../src/backend/http/http";
 import { HttpOptions } from "../../../src/backend/http/options";
 import { BackendFactory } from "../../../src/backend/factory";
 import { World } from "../../../kit/cloud/world";
+import { DATABASES } from "../host";
 
 const SECRET = "RecordServer";
 /** As `tools/host/recordServer.ts` has it. */
 const TOKEN = "the-token-of-the-specs";
 
 /** The web servers that keep records as they should: the specs' own, and Baton's on each database that is here. */
-export const GOOD_SERVERS = ["enforcing", ...(__BATON_DATABASES ?? "sqlite").split(" ")] as ReadonlyArray<
-	"enforcing" | "sqlite" | "postgres"
->;
+export const GOOD_SERVERS = ["enforcing", ...DATABASES] as const;
 
 /** The backend over a web server of this machine, with the secret that Baton's record server wants. */
 export function realBackend(world: World, url: string, options: Partial<HttpOptions> = {}): BackendFactory {

@@ -2,6 +2,7 @@ import { trade } from "../../../src/transaction/trade";
 import { simulate } from "../../../kit/cloud/simulate";
 import { expectText, failureOf, must } from "../assertions";
 import { Game, KEY, Started } from "../game";
+import { startWebServer } from "../host";
 import { increment } from "./backends";
 import { GOOD_SERVERS, realBackend } from "./realServers";
 
@@ -77,17 +78,14 @@ function goBack(url: string): void {
 }
 
 export = () => {
-	// Studio reaches no web server of its machine.
-	const itReal = __BATON_LOOPBACK !== undefined ? it : itSKIP;
-
 	describe("the option recordServer", () => {
 		for (const kind of GOOD_SERVERS) {
 			if (kind === "enforcing") continue;
-			itReal(`gives versions and the store's time: ${kind} [long]`, () => goBack(__BATON_LOOPBACK!(kind)));
+			it(`gives versions and the store's time: ${kind} [long]`, () => goBack(startWebServer(kind)));
 		}
 
-		itReal("is refused over any other API, and nothing is written", () => {
-			const url = __BATON_LOOPBACK!("enforcing");
+		it("is refused over any other API, and nothing is written", () => {
+			const url = startWebServer("enforcing");
 			simulate({ seed: 1 }, (world) => {
 				const { platform } = world.startServer();
 				world.servers[0].run(() => {
@@ -104,11 +102,11 @@ export = () => {
 
 	describe("trades of several game servers over Baton's record server", () => {
 		for (const kind of GOOD_SERVERS) {
-			if (kind !== "enforcing") itReal(`on ${kind} [long]`, () => tradeOver(__BATON_LOOPBACK!(kind)));
+			if (kind !== "enforcing") it(`on ${kind} [long]`, () => tradeOver(startWebServer(kind)));
 		}
 
-		itReal("that is killed in the middle of writes, again and again [long]", () => {
-			tradeOver(__BATON_LOOPBACK!("killed"));
+		it("that is killed in the middle of writes, again and again [long]", () => {
+			tradeOver(startWebServer("killed"));
 		});
 	});
 };

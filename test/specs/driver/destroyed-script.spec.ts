@@ -11,6 +11,7 @@ import { Profile } from "../../../src/session/profile";
 import { trade } from "../../../src/transaction/trade";
 import { failureOf, same } from "../assertions";
 import { Coins, Game, play, playWith, recordOf, SETTLE_SECONDS, STORE } from "../game";
+import { boot } from "../host";
 import { PACKS, receiptOf } from "../receipts/shop";
 
 /** Seconds into a call at which its script is destroyed. */
@@ -171,9 +172,6 @@ export = () => {
 			expect(world.services.memory.memory.read("Own", "k")).to.equal("1");
 		});
 	});
-
-	const boot = __BATON_BOOT;
-	if (boot === undefined) return;
 
 	it("robloxPlatform has such threads, also if the destroyed script is the first to ask for it", () => {
 		play(({ server }, world) => {

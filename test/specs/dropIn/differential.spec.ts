@@ -1,4 +1,3 @@
-import { Boot } from "../../../bench/peers/openPeer";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
@@ -6,9 +5,8 @@ import { create as createService } from "../../../src/dropIn/profileService";
 import { create as createStore } from "../../../src/dropIn/profileStore";
 import { RawRecord } from "../../../src/sharing/rawRecord";
 import { same } from "../assertions";
+import { boot } from "../host";
 import { canonical, Log, serviceSteps, storeSteps } from "./programs";
-
-declare const __BATON_BOOT: Boot | undefined;
 
 const KEY = "Player_1";
 const STEPS = 30;
@@ -71,8 +69,6 @@ function play(
 }
 
 export = () => {
-	const boot = __BATON_BOOT;
-	if (boot === undefined) return;
 	for (const library of LIBRARIES) {
 		for (const seed of $range(1, library.seeds)) {
 			it(`gives the answers, signals and records of ${library.original} in program ${seed} [long]`, () => {

@@ -1,19 +1,17 @@
-import { Boot } from "../../../bench/peers/openPeer";
 import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { create } from "../../../src/dropIn/profileStore";
 import { ProfileStoreModule, StoreProfile } from "../../../src/dropIn/storeTypes";
 import { same } from "../assertions";
+import { boot } from "../host";
 import { Lobby } from "./lobby";
 import { Data, template } from "./programs";
-
-declare const __BATON_BOOT: Boot | undefined;
 
 type Make = (server: Server) => ProfileStoreModule;
 
 const original: Make = (server) =>
-	(__BATON_BOOT!(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
+	(boot(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
 const baton: Make = (server) => create(server.platform);
 
 function serverOn(world: World, make: Make) {

@@ -2,7 +2,7 @@ import { Api } from "../../simulation/differential/apis";
 import { compare, dropInOf, playDifferential } from "../../simulation/differential/differentialSeed";
 import { Action, drawProgram, KEYS, Program } from "../../simulation/differential/program";
 import { expectText, same } from "../assertions";
-import { boot } from "../sharing/scene";
+import { boot } from "../host";
 
 const [key] = KEYS;
 const ACTIONS: ReadonlyArray<Action> = [
@@ -55,14 +55,12 @@ const SPOILED: ReadonlyArray<
 const SEEDS = 40;
 
 function expectNoAlarm(seed: number): void {
-	const { failure } = playDifferential(seed, boot!);
+	const { failure } = playDifferential(seed, boot);
 	if (failure !== undefined)
 		error(`${failure}\nAgain: npm run simulate -- --game differential --seed ${seed} --trace`);
 }
 
 export = () => {
-	if (boot === undefined) return;
-
 	for (const seed of $range(1, SEEDS)) {
 		if (drawProgram(seed).steps.some(({ kind }) => kind === "large")) continue;
 		it(`the drop-in is no worse than its original in program ${seed} [long]`, () => expectNoAlarm(seed));
@@ -73,7 +71,7 @@ export = () => {
 			const steps = ACTIONS.map((action) => ({ ...action, id: action.kind, gap: 1 }));
 			const traits = { profile: "live", cancels: false, hasStudio: false, hasOutside: false } as const;
 			const program: Program = { ...traits, library: "ProfileStore", steps };
-			const { alarms } = compare(program, 1, boot!, (server) => {
+			const { alarms } = compare(program, 1, boot, (server) => {
 				const api = dropInOf(program)(server);
 				return { ...api, ...spoil(api, (seconds) => server.task.wait(seconds)) };
 			});

@@ -1,4 +1,3 @@
-import { Boot } from "../../../bench/peers/openPeer";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
@@ -8,11 +7,10 @@ import { create } from "../../../src/dropIn/profileStore";
 import { ProfileStoreModule, StoreProfile } from "../../../src/dropIn/storeTypes";
 import { ROSTER_NAME } from "../../../src/tails/roster";
 import { must, same } from "../assertions";
+import { boot } from "../host";
 import { Lobby } from "./lobby";
 import { AFTER, BEFORE, loaded, play, Profile, textOf } from "./market";
 import { canonical, Data, template } from "./programs";
-
-declare const __BATON_BOOT: Boot | undefined;
 
 function takeCoins(profile: Profile): void {
 	profile.MessageHandler<{ coins: number }>(({ coins }, processed) => {
@@ -22,7 +20,7 @@ function takeCoins(profile: Profile): void {
 }
 
 const original = (server: Server) =>
-	(__BATON_BOOT!(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
+	(boot(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
 const baton = (server: Server) => create(server.platform);
 function serverOn(world: World, make: (server: Server) => ProfileStoreModule) {
 	const server = world.startServer();
@@ -281,8 +279,6 @@ export = () => {
 				}));
 	});
 
-	if (__BATON_BOOT === undefined) return;
-
 	describe("beside the original", () => {
 		function compare(
 			title: string,
@@ -389,7 +385,7 @@ export = () => {
 							const store = server.run(() =>
 								(isOriginal
 									? (
-											__BATON_BOOT(server, "test", "specs", "dropIn", "originalService") as {
+											boot(server, "test", "specs", "dropIn", "originalService") as {
 												library: ReturnType<typeof createService>;
 											}
 										).library

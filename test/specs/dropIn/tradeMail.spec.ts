@@ -3,8 +3,8 @@ import { create as createService } from "../../../src/dropIn/profileService";
 import { create } from "../../../src/dropIn/profileStore";
 import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
 import { expectText, must, same, thrownBy } from "../assertions";
+import { boot } from "../host";
 import { releasedModule } from "../releases/builds";
-import { boot } from "../sharing/scene";
 import { Lobby } from "./lobby";
 import { Market, play, Profile } from "./market";
 import { Data, template } from "./programs";
@@ -72,7 +72,7 @@ function oldStore(world: World, kind: keyof typeof COMMITS | "ProfileStore") {
 						server.platform,
 					),
 				)
-			: (boot!(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
+			: (boot(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
 	return { server, store: server.run(() => library.New("Players", template())) };
 }
 
@@ -153,7 +153,6 @@ export = () => {
 			"is followed by one of 0.3.0",
 			"is followed by one of 0.4.0",
 		]) {
-			if (boot === undefined) continue;
 			it(`waits with its sender for a full record, and keeps the gift on top, if the server ${ending} [long]`, () =>
 				playFull(({ lobby, world, ann, bob }, makeRoom) => {
 					let answer: string | undefined;
@@ -286,7 +285,7 @@ export = () => {
 				same(lobby.stored("c").CKBound, undefined, "bound messages");
 			}));
 
-		for (const kind of boot !== undefined ? (["0.3.0", "0.4.0", "ProfileStore"] as const) : []) {
+		for (const kind of ["0.3.0", "0.4.0", "ProfileStore"] as const) {
 			it(`reaches a new player on a server of ${kind}, who starts from the template`, () =>
 				play(({ lobby, world, ann }) => {
 					lobby.server.run(() => mail(lobby, ann));

@@ -1,4 +1,3 @@
-import { Boot } from "../../../bench/peers/openPeer";
 import { World } from "../../../kit/cloud/world";
 import { DataDriver, editing, httpBackend, Profile, receipts } from "../../../src";
 import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
@@ -7,11 +6,10 @@ import { BANK, Bazaar, Counter, START_COINS, Wallet, wallet } from "../../simula
 import { failureOf, same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { Game } from "../game";
+import { boot } from "../host";
 import { receiptOf } from "../receipts/shop";
 import { RELEASES } from "../releases/builds";
 import { answerCount, leaveOpen, openCount, PAID, play, recordOf, Shop } from "./fixture";
-
-declare const __BATON_BOOT: Boot | undefined;
 
 /** The last one without escrows. */
 const RELEASE = "47c3ce2";
@@ -101,7 +99,7 @@ export = () => {
 				leaveOpen(shop);
 				const server = world.startServer();
 				server.run(() => {
-					const original = __BATON_BOOT!(server, "test", "specs", "dropIn", "originalStore");
+					const original = boot(server, "test", "specs", "dropIn", "originalStore");
 					const store = (original as { library: ProfileStoreModule }).library.New("Players", wallet());
 					const profile = store.StartSessionAsync("Player_1");
 					profile.Data.items.push("hat");

@@ -2,6 +2,7 @@ import { LatencyProfileName } from "../../../kit/cloud/latency";
 import { Switches } from "../../../kit/cloud/switches";
 import { World } from "../../../kit/cloud/world";
 import { same } from "../assertions";
+import { boot } from "../host";
 
 /** Measured on Roblox, and not yet so on the emulated cloud. */
 const NOT_YET: ReadonlyArray<string> = [];
@@ -27,7 +28,7 @@ function differences(switches: Partial<Switches>, profile: LatencyProfileName = 
 	world.run(() => {
 		const server = world.startServer({ isStudio: true });
 		found = server.run(() => {
-			const { FactCheck } = __BATON_BOOT!(server, "test", "live", "facts") as typeof import("../../live/facts");
+			const { FactCheck } = boot(server, "test", "live", "facts") as typeof import("../../live/facts");
 			const facts = new FactCheck();
 			facts.measure((body) => server.startScript(body));
 			return facts.section.differences();
@@ -43,8 +44,6 @@ function tells(found: ReadonlyArray<string>, what: string): boolean {
 
 // The facts of the live check, on the emulated cloud: it has to behave as Roblox was measured.
 export = () => {
-	if (__BATON_BOOT === undefined) return;
-
 	it("the emulated cloud behaves as Roblox was measured", () => {
 		const found = differences({}).filter((each) => !NOT_YET.some((what) => tells([each], what)));
 		expect(found.join("\n")).to.equal("");

@@ -1,5 +1,6 @@
 import { Server, ServerOptions } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
+import { boot } from "../host";
 
 /** Presses Play in a Studio session on the emulated cloud, and looks at what was printed. */
 function press(
@@ -12,7 +13,7 @@ function press(
 	prepare?.(world);
 	world.run(() => {
 		const server = world.startServer({ isStudio: true, ...options });
-		const { runLiveCheck } = __BATON_BOOT!(server, "test", "live") as typeof import("../../live");
+		const { runLiveCheck } = boot(server, "test", "live") as typeof import("../../live");
 		const said = (words: string) => server.warnings.some((each) => each.find(words, 1, true)[0] !== undefined);
 		server.spawn(runLiveCheck);
 		world.wait(3);
@@ -22,8 +23,6 @@ function press(
 
 // The live check where it cannot run, or not to its end.
 export = () => {
-	if (__BATON_BOOT === undefined) return;
-
 	it("in an experience with other data stores, it names them and writes nothing [long]", () => {
 		const prepare = (world: World) => {
 			world.store("CKMarkers").set("a", 1);

@@ -1,15 +1,13 @@
 import { fromProfileStore } from "../../../src/legacy/fromProfileStore";
-import { Boot } from "../../../bench/peers/openPeer";
 import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Coins, Game, KEY } from "../game";
+import { boot } from "../host";
 import { causeOf, oldGames } from "./oldGames";
-
-declare const __BATON_BOOT: Boot | undefined;
 
 /** What the old game's code can call on a server. Run there. */
 function callsOn(server: Server): typeof import("./oldCalls") {
-	return __BATON_BOOT!(server, "test", "specs", "moving", "oldCalls") as typeof import("./oldCalls");
+	return boot(server, "test", "specs", "moving", "oldCalls") as typeof import("./oldCalls");
 }
 
 /** Sends a message from a server of the old game. */

@@ -2,12 +2,10 @@ import { fromLapis } from "../../../src/legacy/fromLapis";
 import { fromProfileStore } from "../../../src/legacy/fromProfileStore";
 import { StoredRecord } from "../../../src/record/types";
 import { peers } from "../../../bench/peers";
-import { Boot } from "../../../bench/peers/openPeer";
 import { World } from "../../../kit/cloud/world";
 import { Arrival, Host, Session } from "../../../scenarios/cases/host";
 import { Coins, Game, GameOptions } from "../game";
-
-declare const __BATON_BOOT: Boot | undefined;
+import { boot } from "../host";
 
 /** A game that was written for another library, and what the move from it needs. */
 export interface OldGame {
@@ -20,10 +18,7 @@ export interface OldGame {
 	readonly deadAfterSeconds: number;
 }
 
-/** The old games; none where the specs run in Studio, since there no server has a DataModel of its own. */
 export function oldGames(): ReadonlyArray<OldGame> {
-	const boot = __BATON_BOOT;
-	if (boot === undefined) return [];
 	const formats = {
 		ProfileStore: fromProfileStore<Coins>((data) => data as Coins),
 		Lapis: fromLapis<Coins>((data) => data as Coins),

@@ -16,12 +16,9 @@ import { World } from "../../../kit/cloud/world";
 import { expectText, failureOf, must as check, same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { Coins, Game, play, recordOf, STORE } from "../game";
+import { startWebServer } from "../host";
 import { journalKeys, KEY_A, KEY_B, payment } from "../trade/market";
 
-/** Given by the host that runs the specs: starts a real web server on this machine and returns its URL. */
-declare const __BATON_LOOPBACK: ((kind: "enforcing" | "ignoring") => string) | undefined;
-
-const start = __BATON_LOOPBACK;
 const POINTER = { Key: "CKTxn_x", Token: "token-x" };
 const PREFIX = "transaction recovery failed: ";
 
@@ -595,29 +592,23 @@ export = () => {
 			}
 		});
 
-		// Studio reaches no web server of its machine.
-		const itReal = start !== undefined ? it : itSKIP;
+		it("real HTTP with preconditions enforced: a trade stays atomic if interrupted after any write [long]", () => {
+			for (let writes = 0; writes <= 6; writes++) {
+				const url = startWebServer("enforcing");
+				simulate({ seed: 1 }, (world) => {
+					const http = httpBackend({ url, remove: true });
+					const cut = failing(http, (nth) => nth <= BEFORE + writes);
+					same(
+						tradeOver(world, cut, http),
+						writes < 4 ? "100/100" : "90/110",
+						`the outcome after write ${writes}`,
+					);
+				});
+			}
+		});
 
-		itReal(
-			"real HTTP with preconditions enforced: a trade stays atomic if interrupted after any write [long]",
-			() => {
-				for (let writes = 0; writes <= 6; writes++) {
-					const url = start!("enforcing");
-					simulate({ seed: 1 }, (world) => {
-						const http = httpBackend({ url, remove: true });
-						const cut = failing(http, (nth) => nth <= BEFORE + writes);
-						same(
-							tradeOver(world, cut, http),
-							writes < 4 ? "100/100" : "90/110",
-							`the outcome after write ${writes}`,
-						);
-					});
-				}
-			},
-		);
-
-		itReal("Http over real HTTP, with preconditions ignored: fails closed, nothing is loaded", () => {
-			const url = start!("ignoring");
+		it("Http over real HTTP, with preconditions ignored: fails closed, nothing is loaded", () => {
+			const url = startWebServer("ignoring");
 			simulate({ seed: 1 }, (world) => {
 				const lobby = new Game(world, { driver: { backend: httpBackend({ url, remove: true }) } }).attach();
 				expect(load(lobby, KEY_A).success).to.equal(false);

@@ -2,12 +2,10 @@ import { baton } from "../../../bench/baton";
 import { dropIns, peers, profileService } from "../../../bench/peers";
 import { HOP_GOALS, ON_ROBLOX, replay, STEPS } from "../../../bench/replay";
 import { must, near } from "../assertions";
+import { boot } from "../host";
 
 export = () => {
-	// In Studio, a library that knows only Roblox cannot run on an emulated server.
-	if (__BATON_BOOT === undefined) return;
-
-	for (const library of [peers(__BATON_BOOT)[0], profileService(__BATON_BOOT)]) {
+	for (const library of [peers(boot)[0], profileService(boot)]) {
 		it(`the unmodified ${library.name} takes as long as on Roblox, within 15 % [long]`, () => {
 			const times = replay(library, 2);
 			for (const step of STEPS) {
@@ -17,7 +15,7 @@ export = () => {
 		});
 	}
 
-	for (const library of [baton, ...dropIns(__BATON_BOOT)]) {
+	for (const library of [baton, ...dropIns(boot)]) {
 		const goal = HOP_GOALS[library.name];
 		it(`${library.name} hops within ${goal} s, and waits behind a full queue as the originals do [long]`, () => {
 			const { hopKept, hopReleased, throttled } = replay(library, 2);

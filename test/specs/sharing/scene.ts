@@ -1,16 +1,12 @@
-import { Boot } from "../../../bench/peers/openPeer";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { SharedRecord } from "../../../src/sharing/format";
 import { History, Library, Session } from "../../simulation/fleet/games";
 import { Kind, Member, startMember } from "../../simulation/fleet/member";
 import { Game, GameOptions, KEY, STORE } from "../game";
+import { boot } from "../host";
 
-declare const __BATON_BOOT: Boot | undefined;
-
-export const boot = __BATON_BOOT;
-/** None in Studio, where no emulated server has a DataModel of its own. */
-export const LIBRARIES: ReadonlyArray<Library> = boot !== undefined ? ["ProfileStore", "ProfileService"] : [];
+export const LIBRARIES: ReadonlyArray<Library> = ["ProfileStore", "ProfileService"];
 
 /** A server on the unmodified library, and one on Baton with `shareWith`. */
 export class Scene {
@@ -26,7 +22,7 @@ export class Scene {
 	}
 
 	public start(kind: Kind): Member {
-		return startMember(this.world, boot!, this.library, kind);
+		return startMember(this.world, boot, this.library, kind);
 	}
 
 	public game(options: GameOptions<History> = { driver: { shareWith: this.library } }): Game<History> {

@@ -1,13 +1,11 @@
 import { playFleet, RARE_STATES } from "../../simulation/fleet/fleetSeed";
-import { boot } from "../sharing/scene";
+import { boot } from "../host";
 
 export = () => {
-	if (boot === undefined) return;
-
 	it("mixed fleets and their rollbacks keep every rule, and reach every rare state [long]", () => {
 		const missed = new Set(RARE_STATES);
 		for (let seed = 1; seed <= 120; seed++) {
-			const { failure, counts } = playFleet(seed, boot!);
+			const { failure, counts } = playFleet(seed, boot);
 			if (failure !== undefined) error(`${failure}\nAgain: npm run simulate -- --fleet --seed ${seed} --trace`);
 			for (const [what, times] of counts) if (times > 0) missed.delete(what);
 		}
@@ -15,6 +13,6 @@ export = () => {
 	});
 
 	it("the desk frees a lock whose redo record a crashed taker had begun to store, and cannot warn [long]", () => {
-		expect(playFleet(69742021, boot!).failure).to.equal(undefined);
+		expect(playFleet(69742021, boot).failure).to.equal(undefined);
 	});
 };

@@ -18,8 +18,8 @@ import { World } from "../../../kit/cloud/world";
 import { GOOD_SERVERS, realBackend } from "../backend/realServers";
 import { RecordServer } from "../backend/recordServer";
 import { failureOf, holds, must } from "../assertions";
+import { startWebServer } from "../host";
 
-const start = __BATON_LOOPBACK;
 const URL = "https://data.example.com/v1";
 
 interface Coins {
@@ -170,13 +170,10 @@ export = () => {
 			});
 		}
 
-		// Studio reaches no web server of its machine.
-		const itReal = start !== undefined ? it : itSKIP;
-
 		for (const kind of GOOD_SERVERS) {
-			itReal(`Http over real HTTP: ${kind} [long]`, () => {
+			it(`Http over real HTTP: ${kind} [long]`, () => {
 				for (let writes = 0; writes <= 5; writes++) {
-					const url = start!(kind);
+					const url = startWebServer(kind);
 					simulate({ seed: 1 }, (world) => {
 						expect(cut(world, realBackend(world, url), writes)).to.equal(outcomeAfter(writes));
 					});
@@ -184,8 +181,8 @@ export = () => {
 			});
 		}
 
-		itReal("it aborts and leaves the profiles usable if a real HTTP marker store ignores preconditions", () => {
-			const url = start!("ignoring");
+		it("it aborts and leaves the profiles usable if a real HTTP marker store ignores preconditions", () => {
+			const url = startWebServer("ignoring");
 			simulate({ seed: 1 }, (world) => failsClosed(world, httpBackend({ url })));
 		});
 
