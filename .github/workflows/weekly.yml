@@ -32,6 +32,7 @@ jobs:
                     - bench -- --desk
                     - mutate
                     - mutate -- --search
+                    - test:place
                     - models
                     - test:chaos
                     # A build that differs from itself has a game that its seed does not replay.

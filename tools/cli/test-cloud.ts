@@ -1,33 +1,27 @@
 import { readCloudArguments } from "../cloud/arguments.ts";
-import { runCloudSpecs } from "../cloud/cloudSpecs.ts";
+import { printTotals, runCloudSpecs, taskCountOf } from "../cloud/cloudSpecs.ts";
 import { OpenCloud } from "../cloud/openCloud.ts";
 import { readTarget } from "../cloud/target.ts";
+import { makeUploadPlace } from "../cloud/uploadPlace.ts";
 import { textOf } from "../lib/failure.ts";
-import { note, print, printFailures, step } from "../lib/report.ts";
-import { buildBinaryTestPlace, makeSpecPlace } from "../lib/testPlace.ts";
+import { note, print, step } from "../lib/report.ts";
 
-/** Tasks at once: each may run for 5 minutes, and Roblox takes 10 for a place. */
-const TASKS = 8;
-
-const USAGE = `npm run test:cloud              overwrites a place with the specs, and runs them on real Roblox servers
-npm run test:cloud -- <words>   only those whose path contains all of the words, in one task`;
+const USAGE = `npm run test:cloud              overwrites a place with the specs, and runs the short ones on real Roblox servers
+npm run test:cloud -- <words>   all specs of the files whose path contains all of the words, in one task`;
 
 const { isDryRun, rest: words } = readCloudArguments(USAGE, /^(?!-)[\w./-]+$/);
 try {
 	const target = isDryRun ? undefined : readTarget(process.env);
-	await makeSpecPlace();
-	const place = await step("build the binary place", buildBinaryTestPlace);
+	const place = await makeUploadPlace();
 	if (target === undefined) {
 		print(`Dry run: ${place} would be uploaded. Nothing was sent to Roblox.`);
 	} else {
 		const cloud = new OpenCloud(target);
 		const version = await step("upload", () => cloud.upload(place, "Saved"));
-		const { passed, failures } = await step("specs on Roblox", (progress) =>
-			runCloudSpecs(cloud, version, words, words.length > 0 ? 1 : TASKS, progress),
+		const totals = await step("specs on Roblox", (progress) =>
+			runCloudSpecs(cloud, version, words, taskCountOf(words), progress),
 		);
-		printFailures(failures);
-		print(`${passed} passed, ${failures.length} failed`);
-		if (failures.length > 0) process.exitCode = 1;
+		printTotals(totals);
 	}
 } catch (error) {
 	note(textOf(error));

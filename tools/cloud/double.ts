@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { KeyInfo } from "./openCloud.ts";
+import { type KeyInfo, MAX_PLACE_BYTES } from "./openCloud.ts";
 
 /** What the double knows of an upload. */
 export interface Upload {
@@ -31,6 +31,12 @@ export interface DoubleOptions {
 	readonly trouble?: Array<number>;
 	/** The `Retry-After` of a 429, in seconds. */
 	readonly retryAfter?: number;
+	/** The `x-ratelimit-reset` of every response, in seconds. */
+	readonly quotaReset?: number;
+	/** Rejects uploads, as Roblox does while the place is open in Team Create. */
+	readonly isBusy?: boolean;
+	/** Fails every request for logs. */
+	readonly logsFail?: boolean;
 }
 
 export interface Double {
@@ -47,9 +53,6 @@ interface NewTask {
 	readonly timeout?: string;
 	readonly binaryInput?: string;
 }
-
-/** The size limit that Roblox's OpenAPI file declares for a place. */
-const MAX_PLACE_BYTES = 10_485_760;
 
 async function bodyOf(request: IncomingMessage): Promise<Buffer> {
 	const chunks: Array<Buffer> = [];
@@ -115,6 +118,7 @@ export function startDouble(options: DoubleOptions): Promise<Double> {
 
 		if (request.method === "POST" && pathname.startsWith("/universes/v1/")) {
 			if (pathname !== versions) return refuse(pathname.includes(`/${universe}/`) ? 409 : 404, "no such place");
+			if (options.isBusy === true) return refuse(409, "Server is busy");
 			const versionType = searchParams.get("versionType") ?? "";
 			const type = request.headers["content-type"];
 			if (bytes.length > MAX_PLACE_BYTES) return refuse(413, "the place is too large");
@@ -149,6 +153,7 @@ export function startDouble(options: DoubleOptions): Promise<Double> {
 		const task = tasks.get(path);
 		if (request.method !== "GET" || task === undefined) return refuse(404, "not found");
 		if (isLogs) {
+			if (options.logsFail === true) return refuse(500, "internal error");
 			if (task.end === undefined) return refuse(400, "the task has not ended");
 			const lines = task.end.logs ?? [];
 			// Two pages, as from long logs.
@@ -172,6 +177,7 @@ export function startDouble(options: DoubleOptions): Promise<Double> {
 				({ status, body }) => {
 					if (status === 429 && options.retryAfter !== undefined)
 						response.setHeader("retry-after", options.retryAfter);
+					if (options.quotaReset !== undefined) response.setHeader("x-ratelimit-reset", options.quotaReset);
 					response.writeHead(status, { "content-type": "application/json" });
 					response.end(JSON.stringify(body));
 				},

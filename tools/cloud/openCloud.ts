@@ -1,6 +1,6 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { setTimeout as wait } from "node:timers/promises";
-import { StepFailure } from "../lib/failure.ts";
+import { StepFailure, textOf } from "../lib/failure.ts";
 import type { CloudTarget } from "./target.ts";
 
 /** What Roblox does with an upload: `Saved` keeps it for the developer, `Published` gives it to players. */
@@ -62,7 +62,19 @@ const REQUEST_SECONDS = 180;
 const BOOT_SECONDS = 300;
 
 export const KEYS_PAGE = "https://create.roblox.com/dashboard/credentials";
-export const TASK_PERMISSION = "universe.place.luau-execution-session:write";
+export const TASK_PERMISSION = "universe.place.luau-execution-session:write and :read";
+
+/** The size limit that Roblox's OpenAPI file declares for a place. */
+export const MAX_PLACE_BYTES = 10_485_760;
+
+/** Throws if Roblox would reject a place file for its size. */
+export function checkPlaceSize(file: string): void {
+	const { size } = statSync(file);
+	if (size <= MAX_PLACE_BYTES) return;
+	throw new StepFailure(
+		`${file} has ${size} bytes, and Open Cloud accepts at most ${MAX_PLACE_BYTES}. Nothing was uploaded. Make the place smaller, or open it in Studio.`,
+	);
+}
 
 const MEANING: Record<number, string> = {
 	400: "the request was not understood",
@@ -73,13 +85,21 @@ const MEANING: Record<number, string> = {
 	429: "Roblox allows no more requests for now",
 };
 
-function meaningOf(kind: Kind, status: number): string {
+function meaningOf(kind: Kind, status: number, body: string): string {
+	if (kind === "upload" && status === 409 && /busy/i.test(body))
+		return "the place is busy, probably because it is open in Studio. Close it there, and try again in a few minutes";
 	if (kind === "key" && (status === 400 || status === 403)) return MEANING[401]!;
 	if (status !== 403) return MEANING[status] ?? "Roblox failed";
 	if (kind === "universe")
 		return `the key may not read this experience. Check it at ${KEYS_PAGE}, or set ROBLOX_PLACE_ID`;
 	const permission = kind === "upload" ? "universe-places:write" : TASK_PERMISSION;
 	return `the key may not do this: it needs ${permission} for the experience. Add that at ${KEYS_PAGE}`;
+}
+
+/** Returns the seconds to wait before a retry. After a 429, `Retry-After` can end long before the quota is reset. */
+function retryAfterOf({ status, headers }: Response): number {
+	const secondsIn = (name: string): number => parseFloat(headers.get(name) ?? "") || 0;
+	return Math.max(secondsIn("retry-after"), status === 429 ? secondsIn("x-ratelimit-reset") : 0);
 }
 
 function json(value: object): Content {
@@ -136,6 +156,7 @@ export class OpenCloud {
 
 	/** Uploads a place file; answers its version. */
 	public async upload(file: string, versionType: VersionType): Promise<number> {
+		checkPlaceSize(file);
 		const { universe, place } = this.target;
 		const answer = await this.request<{ versionNumber?: number }>(
 			"upload",
@@ -169,7 +190,8 @@ export class OpenCloud {
 					state,
 					results: task.output?.results ?? [],
 					error: state === "COMPLETE" ? undefined : `${code}: ${message}`,
-					logs: await this.logs(task.path),
+					// Logs only explain failures, so the results must not be lost with them.
+					logs: await this.logs(task.path).catch((error: unknown) => [`No logs: ${textOf(error)}`]),
 				};
 			}
 			if (performance.now() > deadline) {
@@ -224,9 +246,9 @@ export class OpenCloud {
 			const response = await fetch(isSigned ? path : `${this.target.url}${path}`, options);
 			const text = await response.text();
 			if (response.ok) return isSigned ? {} : { value: JSON.parse(text) as T };
-			const meaning = isSigned ? "try again" : meaningOf(kind, response.status);
+			const meaning = isSigned ? "try again" : meaningOf(kind, response.status, text);
 			const isFinal = response.status < 500 && response.status !== 429;
-			const retryAfter = Number(response.headers.get("retry-after")) || 0;
+			const retryAfter = retryAfterOf(response);
 			const said = hidden(text).slice(0, 300);
 			return { problem: `${response.status}, ${meaning}. ${said}`.trim(), isFinal, retryAfter };
 		} catch (error) {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { after, test } from "node:test";
 import { runCloudSpecs } from "../../../tools/cloud/cloudSpecs.ts";
 import { type DoubleEnd, type DoubleOptions, startDouble } from "../../../tools/cloud/double.ts";
-import { OpenCloud } from "../../../tools/cloud/openCloud.ts";
+import { MAX_PLACE_BYTES, OpenCloud } from "../../../tools/cloud/openCloud.ts";
 import { readTarget } from "../../../tools/cloud/target.ts";
 import { runNode } from "../../../tools/lib/process.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
@@ -78,6 +78,34 @@ void test("a refused request waits for its Retry-After", () =>
 		assert.ok(performance.now() - since > 900);
 	}));
 
+void test("after a 429, a request waits until the quota is reset", () =>
+	withDouble({ trouble: [429], retryAfter: 5, quotaReset: 1 / HASTE }, async (cloud) => {
+		const since = performance.now();
+		assert.equal(await cloud.upload(file, "Saved"), 1);
+		assert.ok(performance.now() - since > 900);
+	}));
+
+void test("an upload to a busy place advises closing Studio", () =>
+	withDouble({ isBusy: true }, (cloud) => assert.rejects(cloud.upload(file, "Saved"), /409, .* open in Studio/)));
+
+void test("a place over Roblox's size limit is rejected before any request", () =>
+	withDouble({}, async (cloud, double) => {
+		const large = join(folder, "large.rbxl");
+		writeFileSync(large, Buffer.alloc(MAX_PLACE_BYTES + 1));
+		await assert.rejects(cloud.upload(large, "Saved"), /large\.rbxl has 10485761 bytes, .* at most 10485760/);
+		assert.deepEqual(double.requests, []);
+	}));
+
+void test("a task keeps its results if its logs cannot be read", () =>
+	withDouble({ ...ending({ results: [7] }), logsFail: true }, async (cloud) => {
+		const { results, error, logs } = await cloud.run(await cloud.upload(file, "Saved"), "return 7", 60);
+		assert.deepEqual({ results, error }, { results: [7], error: undefined });
+		assert.match(logs.join(), /^No logs: GET .* 500/);
+	}));
+
+void test("a key that may not run tasks is asked for both scopes", () =>
+	withDouble({ trouble: [403] }, (cloud) => assert.rejects(cloud.run(1, "", 60), /session:write and :read/)));
+
 void test("a wrong key or place is told in words, without the key", async () => {
 	for (const [wrong, what] of [
 		[{ key: "another key" }, /401, the key is not accepted/],
@@ -112,15 +140,16 @@ void test("a task runs on the version that was uploaded, and is waited for", () 
 void test("the specs of all tasks are counted together; whatever else they return fails", () =>
 	withDouble(
 		ending(
-			{ results: [{ passed: 5, failed: 0, failures: {} }] },
+			{ results: [{ passed: 5, failed: 0, skipped: 4, failures: {} }] },
 			{ results: [{ passed: 2, failed: 3, failures: ["a b\n  reason"] }] },
 			{ error: { code: "DEADLINE_EXCEEDED", message: "too long" }, logs: ["last words"] },
 			{ results: ["what"] },
 		),
 		async (cloud) => {
 			const version = await cloud.upload(file, "Saved");
-			const { passed, failures } = await runCloudSpecs(cloud, version, ["Trade"], 4, nothing);
+			const { passed, skipped, failures } = await runCloudSpecs(cloud, version, ["Trade"], 4, nothing);
 			assert.equal(passed, 7);
+			assert.equal(skipped, 4);
 			const messages = failures.map(({ message }) => message).sort();
 			assert.deepEqual(messages, [
 				"2 more have failed",

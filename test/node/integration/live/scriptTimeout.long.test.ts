@@ -51,8 +51,8 @@ const MODULES = {
 };
 
 test("test:cloud yields within Roblox's script timeout, however long the specs work", async () => {
-	const { results, logs } = await withSpecPlace(MODULES, (place) => runTask(place, scriptOf([], 1, 1)));
-	assert.deepEqual(results, [{ passed: 152, failed: 0, failures: [] }]);
+	const { results, logs } = await withSpecPlace(MODULES, (place) => runTask(place, scriptOf(["specs"], 1, 1)));
+	assert.deepEqual(results, [{ passed: 152, failed: 0, skipped: 0, failures: [] }]);
 	const longest = Math.max(...logs.map((line) => Number(/^longest (.+)/.exec(line)?.[1] ?? 0)));
 	assert.ok(longest >= 4 && longest < TIMEOUT_SECONDS, `the specs ran for ${longest} s without yielding`);
 });

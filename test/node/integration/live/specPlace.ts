@@ -28,7 +28,11 @@ export async function withSpecPlace<T>(
 						desk: { $path: fromRoot("build", "test", "desk") },
 						test: {
 							$className: "Folder",
-							specs: { $path: "specs" },
+							specs: {
+								$path: "specs",
+								host: { $path: fromRoot("build/test/test/specs/host.luau") },
+								builds: { $path: fromRoot("build/test/test/specs/releases/builds.luau") },
+							},
 							studio: { $path: fromRoot("build", "test", "test", "studio") },
 						},
 					},
