@@ -2,26 +2,19 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { copyFolder } from "../../kit/host/copyFolder.js";
 import { buildPlace } from "../../kit/host/rojo.js";
-import { runSpecs, type SpecFailure } from "../host/runSpecs.ts";
+import { runSpecs, type SpecRun } from "../host/runSpecs.ts";
 import { buildOnce } from "../lib/buildOnce.ts";
-import { StepFailure } from "../lib/failure.ts";
-import { runProgram } from "../lib/process.ts";
 import { compileTestsOf, type Release } from "../lib/releases.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeSpecPlace, sourceOf } from "../lib/testPlace.ts";
+import { isWithin, ReleasedEdits } from "./releasedEdits.ts";
+import type { ReleasedRun } from "./releasedFailures.ts";
 import { specLimits } from "./specs.ts";
 
-const REASONS = ["wrong result", "wording", "internals"] as const;
-
-/** A spec of the last release that may fail on today's `src`. CONTRIBUTING.md defines the reasons. */
-export interface ExpectedFailure {
-	readonly file: string;
-	/** The spec's full name, as its failure prints it. */
-	readonly spec: string;
-	readonly asserts: (typeof REASONS)[number];
-	/** Why no correct program depends on what the spec asserts. */
-	readonly why: string;
-}
+/** The folders with specs and their helpers. */
+const TEST_CODE = ["test", "scenarios", "bench"];
+/** The specs that test the kit itself. All others only use its emulator, and so keep the released one. */
+const KIT_SPECS = ["test/specs/kit", "test/specs/cloud", "test/specs/conformance"];
 
 /** Returns a folder with the Rojo project of a release's test place. It is compiled once for a checkout. */
 async function projectOf(release: Release): Promise<string> {
@@ -34,56 +27,46 @@ async function projectOf(release: Release): Promise<string> {
 	return project;
 }
 
-/** Builds a place with a release's specs, helpers and emulator, and today's `src`. */
-async function placeOf(release: Release): Promise<string> {
-	const [project] = await Promise.all([projectOf(release), makeSpecPlace()]);
-	for (const path of ["build/test/src", "build/earlier"]) {
-		rmSync(join(project, path), { recursive: true, force: true });
-		copyFolder(fromRoot(path), join(project, path));
-	}
-	const place = join(project, "test.rbxlx");
-	await buildPlace(join(project, "test.project.json"), place);
+/** Builds a copy of a released project, in which today's build replaces the given folders. */
+async function placeWith(project: string, folders: ReadonlyArray<string>): Promise<string> {
+	const copy = `${project}-${folders.join("-")}`;
+	const replaced = ["build/earlier", ...folders.map((folder) => `build/test/${folder}`)];
+	rmSync(copy, { recursive: true, force: true });
+	copyFolder(project, copy, { filter: (source) => !replaced.some((path) => source === join(project, path)) });
+	for (const path of replaced) copyFolder(fromRoot(path), join(copy, path));
+	const place = join(copy, "test.rbxlx");
+	await buildPlace(join(copy, "test.project.json"), place);
 	return place;
 }
 
-/** Returns the release's spec files that the working tree has modified, moved or deleted. */
-async function editedSince(release: Release): Promise<Set<string>> {
-	const flags = ["--name-only", "--no-renames", "--diff-filter=a"];
-	const { code, output } = await runProgram("git", ["diff", ...flags, release, "--", "test/specs"]);
-	if (code !== 0) throw new StepFailure(`git cannot compare the specs with ${release}`, output);
-	return new Set(output.split(/\r?\n/).filter((line) => line.endsWith(".spec.ts")));
+/** Returns the released spec files that were edited, or that import an edited helper. */
+export function editedSpecs(edits: ReleasedEdits): Array<string> {
+	const edited = edits.editedWithin(TEST_CODE);
+	return edits.files
+		.filter((file) => isWithin(file, ["test/specs"]) && file.endsWith(".spec.ts"))
+		.filter((spec) => [...edits.modulesOf(spec)].some((module) => edited.includes(module)));
 }
 
 /**
- * Runs a release's specs against today's `src`: all specs of the files that were edited since, and the short specs
- * of the other files, which an edited helper or emulator could have made pass.
+ * Runs a release's specs against today's code: all specs of the edited files, and the short specs of the other files,
+ * which an edited emulator could have made pass.
  */
-export async function runReleasedSpecs(release: Release): Promise<{ passed: number; failures: Array<SpecFailure> }> {
-	const [place, edited] = await Promise.all([placeOf(release), editedSince(release)]);
-	const isEdited = (path: string): boolean => edited.has(sourceOf(path));
-	const runs = [await runSpecs({ ...specLimits(), place, accepts: (path) => !isEdited(path), leavesOut: "quick" })];
-	if (edited.size > 0) runs.push(await runSpecs({ ...specLimits(), place, accepts: isEdited }));
-	return { passed: runs.reduce((sum, { passed }) => sum + passed, 0), failures: runs.flatMap((run) => run.failures) };
-}
+export async function runReleasedSpecs(release: Release): Promise<ReleasedRun> {
+	const [project, edits] = await Promise.all([projectOf(release), ReleasedEdits.since(release), makeSpecPlace()]);
+	const edited = editedSpecs(edits);
+	const run = (place: string, accepts: (file: string) => boolean, leavesOut?: string): Promise<SpecRun> =>
+		runSpecs({ ...specLimits(), place, accepts: (path) => accepts(sourceOf(path)), leavesOut });
 
-/** Describes each difference between the failures and the expected ones. */
-export function mismatchesOf(
-	failures: ReadonlyArray<SpecFailure>,
-	expected: ReadonlyArray<ExpectedFailure>,
-): Array<string> {
-	const matches = ({ path, name }: SpecFailure, { file, spec }: ExpectedFailure): boolean =>
-		sourceOf(path) === file && name === spec;
-	return [
-		...failures
-			.filter((failure) => !expected.some((entry) => matches(failure, entry)))
-			.map(({ path, name, message }) => `${sourceOf(path)}: "${name}" fails: ${message}`),
-		...expected
-			.filter((entry) => !failures.some((failure) => matches(failure, entry)))
-			.map(({ file, spec }) => `${file}: "${spec}" is listed, but does not fail. Remove its entry.`),
-		...expected
-			.filter(({ asserts, why }) => !REASONS.includes(asserts) || why.trim() === "")
-			.map(
-				({ file, spec }) => `${file}: "${spec}" needs a why, and one of these reasons: ${REASONS.join(", ")}.`,
-			),
-	];
+	const place = await placeWith(project, ["src", "desk"]);
+	const runs = [await run(place, (file) => !edited.includes(file), "quick")];
+	const ofKit = edited.filter((file) => isWithin(file, KIT_SPECS));
+	const others = edited.filter((file) => !ofKit.includes(file));
+	if (others.length > 0) runs.push(await run(place, (file) => others.includes(file)));
+	if (ofKit.length > 0)
+		runs.push(await run(await placeWith(project, ["src", "desk", "kit"]), (file) => ofKit.includes(file)));
+	return {
+		edited,
+		passed: runs.reduce((sum, { passed }) => sum + passed, 0),
+		failures: runs.flatMap(({ failures }) => failures).map((each) => ({ ...each, path: sourceOf(each.path) })),
+	};
 }

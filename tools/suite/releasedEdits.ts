@@ -1,0 +1,79 @@
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { join, posix } from "node:path";
+import ts from "typescript";
+import { buildOnce } from "../lib/buildOnce.ts";
+import { checkOut, type Release } from "../lib/releases.ts";
+import { fromRoot, root } from "../lib/root.ts";
+
+/** Whether `file` is one of `paths`, or is in one of those folders. */
+export function isWithin(file: string, paths: ReadonlyArray<string>): boolean {
+	return paths.some((path) => file === path || file.startsWith(`${path}/`));
+}
+
+function isFile(path: string): boolean {
+	return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+}
+
+function textAt(path: string): string {
+	return isFile(path) ? readFileSync(path, "utf8").replaceAll("\r\n", "\n") : "";
+}
+
+/** Compares the files of a release with the working tree. Paths start at the repository's top folder. */
+export class ReleasedEdits {
+	/** All files of the release, sorted. */
+	public readonly files: ReadonlyArray<string>;
+	private readonly imports = new Map<string, ReadonlyArray<string>>();
+
+	public constructor(
+		private readonly release: Release,
+		public readonly folder: string,
+		private readonly workingTree = root,
+	) {
+		const paths = readdirSync(folder, { recursive: true }) as Array<string>;
+		this.files = paths
+			.filter((path) => isFile(join(folder, path)))
+			.map((path) => path.replaceAll("\\", "/"))
+			.sort();
+	}
+
+	public static async since(release: Release): Promise<ReleasedEdits> {
+		const folder = fromRoot("build", "released", `${release}-source`);
+		await buildOnce(folder, (_, output) => checkOut(release, ["."], output));
+		return new ReleasedEdits(release, folder);
+	}
+
+	/** Returns the released and the current text of a file. A missing file is empty. */
+	public versionsOf(file: string): Record<"released" | "current", string> {
+		return { released: textAt(join(this.folder, file)), current: textAt(join(this.workingTree, file)) };
+	}
+
+	/** Returns the released files within `paths` that were modified, moved or deleted. */
+	public editedWithin(paths: ReadonlyArray<string>): Array<string> {
+		// Each release is appended to a list that nearly every spec imports. That weakens no test.
+		const listEntry = new RegExp(`,\\s*"${this.release}"`, "g");
+		return this.files.filter((file) => {
+			if (!isWithin(file, paths)) return false;
+			const { released, current } = this.versionsOf(file);
+			return released !== current.replace(listEntry, "");
+		});
+	}
+
+	/** Returns a released module with all the modules that it imports, directly or not. */
+	public modulesOf(file: string): Set<string> {
+		const modules = new Set([file]);
+		for (const module of modules) for (const imported of this.importsOf(module)) modules.add(imported);
+		return modules;
+	}
+
+	private importsOf(file: string): ReadonlyArray<string> {
+		const known = this.imports.get(file);
+		if (known !== undefined) return known;
+		const imports = ts
+			.preProcessFile(textAt(join(this.folder, file)))
+			.importedFiles.filter(({ fileName }) => fileName.startsWith("."))
+			.map(({ fileName }) => posix.join(file, "..", fileName.replace(/\.[jt]s$/, "")))
+			.flatMap((base) => [`${base}.ts`, `${base}/index.ts`].filter((path) => this.files.includes(path)));
+		this.imports.set(file, imports);
+		return imports;
+	}
+}
