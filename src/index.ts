@@ -79,6 +79,7 @@ export {
 	StoreProfile,
 	StoreVersionQuery,
 	TradeProblem,
+	Trader,
 } from "./dropIn/storeTypes";
 
 // Importing data from other libraries.
