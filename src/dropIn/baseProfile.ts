@@ -79,7 +79,9 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 
 	public Reconcile(): void {
 		checkColon(this, BaseProfile);
-		fillIn(this.Data, this._baton.context.template);
+		const { context } = this._baton;
+		context.reconciles = true;
+		fillIn(this.Data, context.template);
 	}
 
 	public AddUserId(userId: number): void {

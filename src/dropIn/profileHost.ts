@@ -1,10 +1,13 @@
 import {
 	Carried,
+	gameLine,
 	GlobalUpdates,
 	OpenRequests,
+	removedDefaults,
 	requestsIn,
 	unescapeOdd,
 	updatesOf,
+	warnOnce,
 	withFields,
 	withPostedSince,
 	withRequests,
@@ -12,6 +15,7 @@ import {
 } from "../frontEnd";
 import { changedFields } from "./fields";
 import { storedCopy } from "./normalize";
+import { Author } from "./overwrites";
 import { Stored } from "./rawStore";
 import { Seen } from "./records";
 import { Session } from "./session";
@@ -66,6 +70,23 @@ export abstract class ProfileHost {
 
 	public isActive(): boolean {
 		return this.session?.isActive() === true;
+	}
+
+	public warnOfRemovedDefaults({ what, by }: Author, before: object, after: object): void {
+		const { driver, template, reconciles } = this.context;
+		if (reconciles !== true) return;
+		const store = driver.id.name;
+		for (const path of removedDefaults(after, before, template) ?? []) {
+			warnOnce(
+				driver.library.platform,
+				"default_erased",
+				`Baton: ${what} at ${gameLine(by)} removed Data${path} from "${this.key}" in store "${store}". ` +
+					"The template has it, so Reconcile will give it back. If it is an item, take it out of the " +
+					"template, and give it to new players once",
+				{ store, key: this.key },
+				`template of ${store}${path}`,
+			);
+		}
 	}
 
 	public requireView(method: string): void {

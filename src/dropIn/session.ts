@@ -65,6 +65,8 @@ const TRADE_LISTENER_SECONDS = 2;
 
 /** The game's profile object, as its session uses it. No method yields. */
 export interface SessionHost extends Tables {
+	/** Warns of each field that a commit's function has removed and that `Reconcile` would restore. */
+	warnOfRemovedDefaults(author: Author, before: object, after: object): void;
 	readonly profile: object;
 	/** Returns true if the game has listeners that run before each save, or after each save. */
 	listens(when: "before" | "after"): boolean;
@@ -376,7 +378,9 @@ export class Session implements Scanned {
 			if (!host.isFilling()) snapshots.take(host);
 			this.checkOverwrites(snapshots.data);
 		}
-		return !snapshots.isRefused() && !snapshots.isPartial();
+		if (snapshots.isRefused() || snapshots.isPartial()) return false;
+		host.warnOfRemovedDefaults(author, before, snapshots.data);
+		return true;
 	}
 
 	/**

@@ -13,6 +13,8 @@ export interface StoreContext {
 	readonly records: Records;
 	readonly posts: BoundPosts;
 	readonly template: object;
+	/** True once the game has called `Reconcile` on one of this store's profiles. */
+	reconciles?: boolean;
 }
 
 /**

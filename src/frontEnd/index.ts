@@ -9,6 +9,7 @@ export { MAX_DEPTH } from "../data/check/sizeInfo";
 export { stepTo, tooDeep, unstorable } from "../data/check/unstorable";
 export { draftOf, Sources, tryFold } from "../data/fold";
 export { LargeTables } from "../data/largeTables";
+export { removedDefaults } from "../data/migrations";
 export { escapeNumber, escapeOdd, escapeText, GAP, readsAsMarker, unescapeOdd } from "../data/oddValues";
 export { reportEarlyReturn } from "../data/slips";
 export { BatonError, ErrorType, signed } from "../errors";

@@ -153,9 +153,10 @@ const GAME_CODE = {
 	wide_purchase: "warning",
 	/**
 	 * An update or a migration removed a field that has a default, so the default replaces it. What these functions
-	 * return replaces all data.
+	 * return replaces all data. With a drop-in, a trade removed a field that `Reconcile` will restore.
 	 * @fix Return all fields, and [restore](support.md#after-a-migration-that-has-destroyed-data) the players who lost
-	 * something. Move items that players can sell from `defaults` to [`starter`](data.md#starter-items).
+	 * something. Move items that players can sell from `defaults` to [`starter`](data.md#starter-items), or out of the
+	 * drop-in's template.
 	 */
 	default_erased: "warning",
 	/**
