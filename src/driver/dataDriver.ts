@@ -310,14 +310,13 @@ export class DataDriver<T extends object> {
 	public waitForProfile(player: Player): Result<Profile<T>> {
 		checkColon(this, DataDriver);
 		const sessions = this.attached("waitForProfile", player);
-		if ((player as Player | undefined) === undefined)
-			error(`Baton: waitForProfile of "${this.name}" got nil. Pass the Player; a server has no LocalPlayer`, 2);
+		rejectNilPlayer("waitForProfile", this.name, player);
 		return withDataHint(sessions.waitFor(player), "waitForProfile", this.platform);
 	}
 
 	/**
 	 * Saves and releases the player's profile, so that the next server does not wait for the session lock. Call it before
-	 * `TeleportAsync`, and teleport only if it succeeds. Yields. Throws before `attach`.
+	 * `TeleportAsync`, and teleport only if it succeeds. Yields. Throws before `attach`, or if `player` is nil.
 	 *
 	 * The profile is closed even if the release fails. Get it with `profileOf` first, and call `profile.reacquire()`
 	 * whenever the player stays: after a failed release, an error from `TeleportAsync`, or `TeleportInitFailed`.
@@ -327,6 +326,7 @@ export class DataDriver<T extends object> {
 	public releaseForTeleport(player: Player): Result<undefined> {
 		checkColon(this, DataDriver);
 		const profile = this.attached("releaseForTeleport", player).profileOf(player);
+		rejectNilPlayer("releaseForTeleport", this.name, player);
 		// If a release is already running its handlers, nothing is saved yet, so do not report success.
 		if (profile?.active === true && OpenProfile.hostOf(profile)!.state.kind !== "parting") return profile.release();
 		const message =
@@ -505,6 +505,12 @@ export class DataDriver<T extends object> {
 		this.slips.expectPlayer(method, player);
 		return this.sessions;
 	}
+}
+
+/** Throws at the caller of `method`. `profileOf` accepts nil, since games pass it `GetPlayerFromCharacter`'s result. */
+function rejectNilPlayer(method: string, store: string, player: Player | undefined): void {
+	if (player === undefined)
+		error(`Baton: ${method} of "${store}" got nil. Pass the Player; a server has no LocalPlayer`, 3);
 }
 
 /** Returns a driver's internals, for features built on it such as escrows. Not a public API. */

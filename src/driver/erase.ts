@@ -23,7 +23,8 @@ export function eraseUser<T extends object>(
 	{ context, keys, messages, onSaved }: DriverParts<T>,
 	who: number | string | UserLike,
 ): Result<undefined> {
-	if (!typeIs(who, "number") && !typeIs(who, "string")) error("Baton: driver.erase takes a user id or a key", 3);
+	if (!typeIs(who, "number") && !typeIs(who, "string"))
+		error(`Baton: driver.erase takes a user id or a key, not ${typeOf(who)}`, 3);
 	const { store, retry, gate } = context;
 	const { platform, name } = store;
 	// An id from a chat command is a string. Taken for a key, it would erase nothing and report success.

@@ -1,5 +1,6 @@
 import { CommitSide } from "../session/commitSide";
 import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
 import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
 import { Extras } from "../session/extras";
@@ -58,6 +59,12 @@ export function grant<T extends object>(
 	}
 }
 
+/** Extends the error of a product that returned no table, as one written for Roblox's own sample does. */
+function withUsage(problem: BatonError): BatonError {
+	const usage = "A product's function gets (data, receipt). Wrap it in editing, or return the new data.";
+	return new BatonError(problem.type, `${problem.message} ${usage}`, problem);
+}
+
 function grantReserved<T extends object>(
 	profile: CommitSide<T>,
 	id: string,
@@ -77,7 +84,7 @@ function grantReserved<T extends object>(
 	);
 	if (extras.run.rejection !== undefined) return err(extras.run.rejection);
 	const validated = participant.validate(after, change);
-	if (!validated.success) return validated;
+	if (!validated.success) return typeIs(after, "table") ? validated : err(withUsage(validated.error));
 	const refused = extras.collect();
 	if (refused !== undefined) return err(refused);
 	if (extras.guests.size() > MAX_QUIET_GUESTS) {

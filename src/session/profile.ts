@@ -89,8 +89,8 @@ export interface Profile<T extends object> {
 
 	/**
 	 * Saves the data now, and yields until it is stored. Returns at once if nothing has changed. It waits for a trade,
-	 * transaction or purchase of this profile, and up to 5 s for those of other profiles. Throws inside the function of
-	 * an edit if there is anything to save, including changes in the draft.
+	 * transaction or purchase of this profile, and usually up to 7 s for those of other profiles. Throws inside the
+	 * function of an edit if there is anything to save, including changes in the draft.
 	 *
 	 * Errors:
 	 * - `roblox`: the DataStore still fails after retries at 1, 2, 4 and 8 s. Baton keeps retrying in the background.

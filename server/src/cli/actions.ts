@@ -23,6 +23,7 @@ import {
 	counted,
 	erasedWords,
 	lookWords,
+	NOT_A_NAME,
 	restoredWords,
 	sentWords,
 	shortLookWords,
@@ -354,7 +355,7 @@ export function erasing(desk: Desk, { purge, access }: Request): Action {
 		preview: async ({ who }) => {
 			if (typeof who !== "number")
 				throw new UsageError(
-					`baton erase needs a user id, not "${who}". Erase a key with driver.erase in the game`,
+					`baton erase needs a user id, not "${who}". ${NOT_A_NAME} For a key that belongs to no user, call driver.erase in the game`,
 				);
 			const { now: look, records, ...effects } = await desk.previewErase(who);
 			const others = records.filter((key) => key !== look.key);

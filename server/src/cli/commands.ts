@@ -9,7 +9,7 @@ import { type Action, erasing, reopening, restoring, sending, undoing } from "./
 import { planBulk } from "./bulk.js";
 import { type Lines, type Plan, type Report, showProgress } from "./terminal.js";
 import { readTime } from "./values.js";
-import { effectWords, lookWords, sweptWords, versionWords } from "./words.js";
+import { effectWords, keyNote, lookWords, sweptWords, versionWords } from "./words.js";
 
 interface Description {
 	readonly name: string;
@@ -49,10 +49,9 @@ export const COMMANDS: ReadonlyArray<Command> = [
 		begin: async (desk, request, [who]) => {
 			const at = request.at === undefined ? undefined : readTime(request.at);
 			const value = await desk.look(who!, { savesFirst: request.isFresh, at });
-			return {
-				value,
-				lines: [...(value.kind === "nothing" ? [placeOf(request.access)] : []), ...lookWords(value, at)],
-			};
+			const lines = lookWords(value, at);
+			if (value.kind !== "nothing") return { value, lines };
+			return { value, lines: [placeOf(request.access), ...lines, ...keyNote(who!)] };
 		},
 	},
 	{
@@ -61,7 +60,7 @@ export const COMMANDS: ReadonlyArray<Command> = [
 		summary: "lists the saved versions (--limit 20)",
 		begin: async (desk, { limit }, [who]) => {
 			const value = await desk.versions(who!, limit);
-			return { value, lines: versionWords(value) };
+			return { value, lines: [...versionWords(value), ...(value.length === 0 ? keyNote(who!) : [])] };
 		},
 	},
 	{

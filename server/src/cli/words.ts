@@ -26,6 +26,9 @@ const SPANS: ReadonlyArray<readonly [seconds: number, name: string]> = [
 /** How many lines of a player's data a preview shows. */
 const PREVIEW_LINES = 20;
 
+/** For a command that got text where a user id may have been meant. */
+export const NOT_A_NAME =
+	"A user name is not a user id. The id is the number in the address of the user's Roblox profile.";
 const CHECK_PLACE = "If this user has played, check the id, --store, --scope and --key.";
 
 const FRESHNESS: Readonly<Record<NonNullable<Look["fresh"]> | "unasked", string>> = {
@@ -273,4 +276,9 @@ export function erasedWords({ records, copies, skipped, tailLeftOn, purged, ...e
 			`Without an API key, what server ${tailLeftOn} had not saved stays in Roblox's data store until the game clears it.`,
 		);
 	return lines;
+}
+
+/** Explains an empty result for a player who was given as text. */
+export function keyNote(who: number | string): Lines {
+	return typeof who === "string" ? [`"${who}" was read as a key. ${NOT_A_NAME}`] : [];
 }

@@ -1,0 +1,56 @@
+import { simulate } from "../../../kit/cloud/simulate";
+import { escrow, Result, stock, trade, transaction } from "../../../src";
+import { expectText, holds } from "../assertions";
+import { Game, play } from "../game";
+
+const NIL = undefined as never;
+
+export = () => {
+	it("each call that takes a player, user id or profile rejects nil with its own message", () => {
+		simulate({ seed: 1 }, (world) => {
+			const lobby = new Game(world);
+			const { driver, server } = lobby;
+			const gift = server.run(() => driver.message("gift", (data, _: number) => data));
+			const take = () => 1;
+			const pay = server.run(() => escrow(driver, driver, "pay", { take, decide: take }));
+			const crowns = server.run(() => stock(driver, "Crown", { count: 1, take, give: take }));
+			const { profile } = lobby.attach().join();
+			const calls: Record<string, () => Result<unknown>> = {
+				waitForProfile: () => driver.waitForProfile(NIL),
+				releaseForTeleport: () => driver.releaseForTeleport(NIL),
+				load: () => driver.load(NIL),
+				lockless: () => driver.lockless(NIL),
+				peek: () => driver.peek(NIL),
+				listVersions: () => driver.listVersions(NIL),
+				restoreAt: () => driver.restoreAt(NIL, 1),
+				erase: () => driver.erase(NIL),
+				send: () => gift.send(NIL, 1),
+				"trade, first": () => trade(NIL, profile, () => false),
+				"trade, second": () => trade(profile, NIL, () => false),
+				transaction: () => transaction([NIL], () => false),
+				"driver.transaction": () => driver.transaction([NIL], () => false),
+				"ctx.send": () => transaction([profile], (ctx) => ctx.send(gift, NIL, 1)),
+				"ctx.get": () => transaction([profile], (ctx) => ctx.get(NIL) !== undefined),
+				"ctx.edit": () => transaction([profile], (ctx) => ctx.edit(NIL, () => {})),
+				"ctx.set": () => transaction([profile], (ctx) => ctx.set(NIL, {})),
+				"escrow.run": () => pay.run(NIL, "Bank", 1),
+				"stock.run": () => crowns.run(NIL),
+			};
+			const unclear = new Array<string>();
+			for (const [name, call] of pairs(calls)) {
+				const message = server.run(() => tostring(pcall(() => call().unwrap())[1]));
+				if (!holds(message, "Baton: ") || holds(message, "attempt to")) unclear.push(`${name}: ${message}`);
+			}
+			expect(unclear.join("\n")).to.equal("");
+		});
+	});
+
+	it("releaseForTeleport names the game's line, and profileOf still accepts nil", () => {
+		play(({ driver, server }) => {
+			const message = server.run(() => tostring(pcall(() => driver.releaseForTeleport(NIL).success)[1]));
+			expectText(message, "nilPlayer.spec");
+			expectText(message, "got nil. Pass the Player");
+			expect(server.run(() => driver.profileOf(NIL))).to.equal(undefined);
+		});
+	});
+};
