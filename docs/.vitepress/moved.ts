@@ -85,6 +85,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"moving-over#rules-for-all-conversions": "importing#rules-for-all-conversions",
 	"outages#exceptions": "exceptions",
 	"reach#refused-messages": "reach#rejected-messages",
+	"receipts#a-product-for-a-guild": "recipes#a-product-for-a-guild",
 	"receipts#bindreceipthandler": "recipes#bindreceipthandler",
 	"recipes#monitoring-with-alerts": "monitoring#pause-trading-and-send-an-alert",
 	"reference#calls": "reference",

@@ -101,7 +101,7 @@ export function pictureOf({ coinsBefore, coinsAfter, waitSeconds, lostSeconds }:
 		bar(backX, 120, WIDTH - backX - 4, play),
 		text((backX + WIDTH - 4) / 2, 148, onPlay, `Ann has ${coinsAfter} coins`, middle),
 		text(4, 208, ink, `A crash normally loses at most ${usual} seconds of progress.`),
-		text(4, 234, quiet, `That is ${alone} s for a lone player, and ${trading} s while trades are being saved.`),
+		text(4, 234, quiet, `Up to ${alone} s for a lone player, and ${trading} s while trades are being saved.`),
 		"</svg>",
 		"",
 	].join("\n");

@@ -29,7 +29,7 @@ export const HIGHLIGHTS: ReadonlyArray<Highlight> = [
 		id: "close-in-outage",
 		event: "A server shuts down during a DataStore outage, with under 1 KB of changes per player.",
 		ending: ({ lostSeconds }) =>
-			`The player has lost ${seconds(lostSeconds)} of progress. With more, all progress since the outage began is lost.`,
+			`The player has lost ${seconds(lostSeconds)} of progress. With larger changes, all progress since the outage began is lost.`,
 	},
 	{
 		id: "trade-interrupted-5",

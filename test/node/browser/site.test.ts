@@ -16,6 +16,10 @@ const FIRST_RESULTS = {
 	outage: "outages",
 	gamepass: "receipts",
 	"reset data": "support",
+	"wipe player data": "support",
+	"data not saving": "troubleshooting",
+	mock: "ship",
+	"daily reward": "recipes",
 };
 
 /** The entry that the search must list first for each name. */

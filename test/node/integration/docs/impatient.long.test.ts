@@ -8,6 +8,7 @@ import { runKit } from "../../support/runKit.ts";
 import { packedPackages } from "../builds.ts";
 import { migrationSamples } from "./migrations.ts";
 import { type SpendingExample, spendingExamples } from "./spending.ts";
+import { wholeLuau, wholeTypeScript, withoutCooldown } from "./wholeSamples.ts";
 
 /** The fields of `ServerNames` and `ClickNames` in `test/impatient/src/scene.ts`. */
 const SERVER_NAMES = ["Baton", "playerData", "payment"];
@@ -54,20 +55,6 @@ ${click}
 end }
 end
 `;
-}
-
-function wholeTypeScript(code: string, names: ReadonlyArray<string>): string {
-	return `${code}\nexport = { ${names.join(", ")} };\n`;
-}
-
-function wholeLuau(code: string, names: ReadonlyArray<string>): string {
-	const fields = names.map((name) => `${name} = ${name}`).join(", ");
-	return `local Baton = require(game:GetService("ServerScriptService").Baton)\n${code}\nreturn { ${fields} }\n`;
-}
-
-/** A cooldown would keep most clicks from the code behind it. */
-function withoutCooldown(code: string): string {
-	return code.replace(/\bCOOLDOWN = \d+/, "COOLDOWN = 0");
 }
 
 /** The server code of both example games, with their scripts as modules that hand out the driver. */

@@ -98,7 +98,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
 	onGranted: { page: "docs/receipts.md", has: /bought product/, exports: ["playerData"], hasNoScene: true },
 	guildProduct: {
-		page: "docs/receipts.md",
+		page: RECIPES,
 		has: /function payGuild/,
 		exports: ["playerData", "guilds"],
 		hasNoScene: true,
@@ -110,6 +110,13 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		hasNoScene: true,
 	},
 	finalEdit: { page: "docs/sessions.md", has: /function collectAtEnd/, exports: ["collectAtEnd"], hasNoScene: true },
+	starterItem: { page: "docs/data.md", has: /isNew/, exports: ["playerData"], hasNoScene: true },
+	weeklyWins: {
+		page: "docs/leaderboards.md",
+		has: /weeklyWins/,
+		exports: ["playerData", "winners"],
+		hasNoScene: true,
+	},
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
 	withoutKit: { page: "docs/internals/tools.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
