@@ -33,6 +33,7 @@ jobs:
                     - mutate
                     - mutate -- --search
                     - test:place
+                    - test -- remoteSamples
                     - models
                     - test:chaos
                     # A build that differs from itself has a game that its seed does not replay.

@@ -31,6 +31,7 @@ export const FIXTURES: Readonly<Record<string, ReadonlyArray<string>>> = {
 	"test/node/server/released": ["test/node/server/operations.long.test.ts"],
 	"test/node/support/luau": [CONSUMER, EXAMPLE, LUAU_GAMES],
 	"test/pitfalls": [EXAMPLE],
+	"test/remoteSamples": ["test/node/chaos/remoteSamples.test.ts"],
 	"test/tutorials": [LUAU_TUTORIALS, `${INTEGRATION}/games/tutorials.long.test.ts`],
 };
 

@@ -1,8 +1,8 @@
 import { filesBelow, fromRoot } from "../lib/root.ts";
 import type { Scope } from "./scope.ts";
 
-/** These tests need Chromium or other package managers. They run only by name, or through their own commands. */
-const BY_NAME_ONLY = /^test\/node\/(browser|install)\//;
+/** These tests need Chromium or other package managers, or take too long for CI. They run only by name, or through their own commands. */
+const BY_NAME_ONLY = /^test\/node\/(browser|chaos|install)\//;
 
 /** Whether a test file writes to the shared build folders, and so cannot run beside another such file. */
 export function usesBuilds(file: string): boolean {

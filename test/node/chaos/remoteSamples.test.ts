@@ -1,0 +1,76 @@
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { makeGame } from "../../../tools/lib/packedGame.ts";
+import { makeModel } from "../../../tools/release/model.ts";
+import { packedPackages } from "../integration/builds.ts";
+import { spendingExamples } from "../integration/docs/spending.ts";
+import { wholeLuau, wholeTypeScript, withoutCooldown } from "../integration/docs/wholeSamples.ts";
+import { runKit } from "../support/runKit.ts";
+
+const GAMES = process.env.BATON_CHAOS_GAMES ?? "40";
+
+/** A sample that connects a remote, or has a function for a client's unchecked arguments. */
+const TAKES_CLIENT_INPUT = /OnServer(Event|Invoke)|^function .*: unknown\b/m;
+
+/**
+ * The samples that `test/remoteSamples/src/games.luau` plays. Each has an edit that breaks its Luau version, which
+ * proves that the game reaches that line.
+ */
+const BUGS: Readonly<Record<string, readonly [line: string, broken: string]>> = {
+	sellPet: ["price < 0 or price % 1 ~= 0", "false"],
+	sellAsync: ["price < 0 or price % 1 ~= 0", "false"],
+	mailAsync: ["table.remove(sender.Data.pets, index)", ""],
+	guildBank: [" and amount >= 1 and amount % 1 == 0", ""],
+	dropInBank: [" and amount >= 1 and amount % 1 == 0", ""],
+	limitedDrop: ["data.hasOrdered or ", ""],
+	market: ["stall.till += offer.price", ""],
+	giftedProduct: ["ctx:get(profile).tokens < 1", "false"],
+	saveSlots: ["not table.find({ 1, 2, 3 }, slot)", "false"],
+};
+
+const sources: Record<string, string> = {};
+for (const language of ["ts", "luau"] as const) {
+	for (const { name, code, exports = ["playerData", name] } of spendingExamples(language)) {
+		if (!(name in BUGS)) continue;
+		const module = (language === "ts" ? wholeTypeScript : wholeLuau)(withoutCooldown(code), exports);
+		sources[`${language}/${name}.${language}`] = module;
+		if (language === "luau") sources[`broken/${name}.luau`] = module.replace(...BUGS[name]!);
+	}
+}
+const packed = await packedPackages();
+await makeModel(packed.folder);
+const { game } = await makeGame(packed, ["test", "remoteSamples"], sources);
+
+function search(name: string, version: string, games: string): ReturnType<typeof runKit> {
+	const chaos = `return require(script.Parent.games).${name}(require(script.Parent.${version}.${name}))`;
+	writeFileSync(join(game, "out", "chaos.luau"), chaos);
+	return runKit(game, "chaos", "--games", games, "--whole");
+}
+
+test("every sample that takes a client's input is played", () => {
+	const samples = spendingExamples("ts");
+	const played = samples.filter(({ name }) => name in BUGS).map(({ code }) => code);
+	const missing = samples.filter(({ code }) => TAKES_CLIENT_INPUT.test(code) && !played.includes(code));
+	assert.deepEqual(
+		missing.map(({ name }) => name),
+		[],
+	);
+});
+
+for (const name of Object.keys(BUGS)) {
+	for (const language of ["ts", "luau"]) {
+		test(`${name} (${language}) keeps its rules against exploiters and slow calls`, async () => {
+			const { code, output } = await search(name, language, GAMES);
+			assert.equal(code, 0, output);
+		});
+	}
+
+	test(`${name} breaks a rule without "${BUGS[name]![0].trim()}"`, async () => {
+		assert.match(
+			(await search(name, "broken", "40")).output,
+			/Broken: (every balance|no (id|coin|pet) |only slots)/,
+		);
+	});
+}
