@@ -64,3 +64,9 @@ export function checkNumber(what: string, name: string, value: unknown, example:
 	// Above this function are a public method and its wrapper.
 	if (value === undefined || tonumber(value) === undefined) error(notANumberText(what, name, value, example), 4);
 }
+
+/** Throws unless an option is a boolean or absent. */
+export function checkBoolean(name: string, value: unknown): void {
+	if (value !== undefined && !typeIs(value, "boolean"))
+		error(`The option ${name} is a ${typeOf(value)}. Set it to true or false.`, 0);
+}

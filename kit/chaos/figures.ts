@@ -12,6 +12,8 @@ export interface Figures {
 	readonly messages: number;
 	/** Excludes kicks of players who were leaving, and kicks during shutdown. */
 	readonly kicks: number;
+	/** Which of `slowCalls` and `exploiters` are off. */
+	readonly untried: ReadonlyArray<string>;
 	/** Set only if the `chaos` module has `dataOf`. */
 	readonly felt?: Felt;
 }
@@ -34,6 +36,7 @@ export function figuresOf({ world, chaos, users, performed, watch }: Scene, deed
 		purchases: users.orders.filter(({ isGranted }) => isGranted).size(),
 		messages: deeds.messages(),
 		kicks: kicked.size(),
+		untried: (["slowCalls", "exploiters"] as const).filter((option) => !chaos[option]),
 		felt: watch?.felt(),
 	};
 }

@@ -57,7 +57,7 @@ export class Party {
 		pickOne(random, [
 			[3, () => this.go(user, random, id)],
 			[1, () => seat !== undefined && this.leave(user, id)],
-			[14, () => seat !== undefined && this.act(user, seat, random, id)],
+			[size.actionWeight, () => seat !== undefined && this.act(user, seat, random, id)],
 			[products.isEmpty() ? 0 : 3, () => seat !== undefined && this.buy(user, seat, random, id)],
 		]);
 	}

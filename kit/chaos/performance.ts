@@ -10,6 +10,8 @@ import { User } from "./users";
 /** Runs one of the game's actions once, and logs it. */
 export class Performance {
 	public readonly began: Moment;
+	/** The user ids that the action has picked with `partner`, `friend` or `neighbour`. */
+	public readonly targets = new Set<number>();
 	private readonly players = new Map<User, ActingPlayer>();
 	/** The log line that announces the action. Its first remote call is appended if nothing happened in between. */
 	private opening?: Line;

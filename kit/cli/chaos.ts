@@ -4,7 +4,7 @@ import { instancesOf, KIT_PLACE } from "../host/built.js";
 import { StepFailure } from "../host/failure.js";
 import { buildGame, type BuiltGame } from "./buildGame.js";
 import { tableText } from "./chaosTable.js";
-import { noDataText, outcomeText, storyText, tallyText, warningsText } from "./chaosText.js";
+import { noDataText, outcomeText, storyText, tallyText, untriedText, warningsText } from "./chaosText.js";
 import { findProject } from "./findProject.js";
 import { Notices } from "./notices.js";
 import { type ChaosOutcome, searchChaos } from "./searchChaos.js";
@@ -22,6 +22,8 @@ npx baton-kit chaos --compare ../old    plays the same seeds on that project too
 const MISSING = `has no module named "chaos", which lists what players do and what must always be true. Create a file such as src/server/chaos.luau:
 
 return {
+	slowCalls = true,
+	exploiters = true,
 	actions = {
 		give = function(player)
 			player:fire("Give", player:friend(), player:number(1, 50))
@@ -32,6 +34,17 @@ return {
 			for _, stored in calm:all("PlayerData") do
 				if stored.data.coins < 0 then
 					return stored.key
+				end
+			end
+		end,
+		["no item id exists twice"] = function(calm)
+			local seen = {}
+			for _, stored in calm:all("PlayerData") do
+				for _, item in stored.data.items or {} do
+					if seen[item.id] then
+						return tostring(item.id)
+					end
+					seen[item.id] = true
 				end
 			end
 		end,
@@ -97,7 +110,7 @@ function report(subject: Subject, { failure, tally }: ChaosOutcome, table: strin
 		return false;
 	}
 	const hasNoData = tally.hasNoData(!notices.isEmpty());
-	print(subject, warningsText(tally), tallyText(tally, command), hasNoData ? "" : table);
+	print(subject, warningsText(tally), tallyText(tally, command), ...(hasNoData ? [] : [table, untriedText(tally)]));
 	if (hasNoData) console.log(noDataText(tally));
 	else console.log(outcomeText(tally) + (notices.isEmpty() ? "" : `, with ${notices.waiting()}`));
 	return !hasNoData && tally.brokenGames === 0 && (!isStrict || notices.isEmpty());

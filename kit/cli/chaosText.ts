@@ -31,6 +31,16 @@ export function outcomeText({ games, happened, brokenGames }: ChaosTally): strin
 	return `${counted(games, "game")}, ${counted(happened, "thing")} that players did or that went wrong: ${verdict}`;
 }
 
+const UNTRIED = { slowCalls: "Roblox calls that yield", exploiters: "repeated or forged remote calls" };
+
+/** Returns a line that names the options that were off, or "" if the search had both. */
+export function untriedText({ figures }: ChaosTally): string {
+	const options = figures[0]?.untried ?? [];
+	if (options.length === 0) return "";
+	const kinds = options.map((option) => UNTRIED[option]).join(", and ");
+	return `Not tried: ${kinds}. Set ${options.join(" and ")} to true in the module "chaos".`;
+}
+
 /** How often each rule was broken. */
 export function tallyText(tally: ChaosTally, command: string): string {
 	const rules = tally.rules();

@@ -20,6 +20,7 @@ export interface Figures {
 	readonly purchases: number;
 	readonly messages: number;
 	readonly kicks: number;
+	readonly untried?: ReadonlyArray<"slowCalls" | "exploiters">;
 	readonly felt?: Felt;
 }
 

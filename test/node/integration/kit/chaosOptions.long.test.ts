@@ -1,0 +1,91 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
+import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { tempFolder } from "../../support/tempFolder.ts";
+
+await makeTestPlace();
+
+/** Plays a game whose one action invokes `handler` with `args`. The handler breaks the rule by calling `alarm`. */
+async function play(options: string, args: string, handler: string, ...flags: Array<string>): Promise<string> {
+	const folder = writeGame(tempFolder(), {
+		"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
+		"src/main.server.luau": `local ask = Instance.new("RemoteFunction", game.ReplicatedStorage)
+			local event = Instance.new("RemoteEvent", game.ReplicatedStorage)
+			ask.Name, event.Name = "Ask", "Alarm"
+			local function alarm() event:FireAllClients() end
+			local seen = {}
+			function ask.OnServerInvoke(player, value) ${handler} end`,
+		"src/chaos.luau": `return {
+			loadsPlayers = false,
+			actions = { ask = function(ann) ann:invoke("Ask", ${args}) end },
+			rules = { quiet = function(calm) return #calm:heard("Alarm") == 0 end },
+			${options}
+		}`,
+	});
+	return (await runKitSources("chaos", folder, "--games", "8", ...flags)).output;
+}
+
+const BOTH = "slowCalls = true, exploiters = true";
+const RACE = `if seen[player] then alarm() end
+	seen[player] = true
+	game.BadgeService:UserHasBadgeAsync(player.UserId, 1)
+	seen[player] = nil`;
+
+test("without the options, nothing yields or is forged, and the summary says so", async () => {
+	const output = await play("", "7", `if value ~= 7 then alarm() end ${RACE}`);
+	assert.match(
+		output,
+		/^Not tried: .*yield.*forged.*Set slowCalls and exploiters to true.*\n\n.*every rule was kept/m,
+	);
+});
+
+test("slowCalls finds a check that is made before a yielding call", async () => {
+	assert.match(await play("slowCalls = true", "7", RACE), /Broken: quiet[^]*UserHasBadgeAsync yields for [\d.]+ s/);
+});
+
+test("a failing game shrinks to the forgery that breaks the rule", async () => {
+	const output = await play(BOTH, '{ pets = { "Rex" } }', "if #value.pets > 1 then alarm() end");
+	assert.match(output, /\(3 of the \d+ things/);
+	assert.deepEqual(output.match(/modified client.*/g), [
+		'modified client forges Ask({"pets":["Rex","Rex"]}): an entry twice',
+	]);
+});
+
+test("the trace names each kind of forgery, and a handler may reject them by throwing", async () => {
+	const args = '70, "Rex", true, ann:neighbour(), workspace.Terrain, { 8, ann:number(10, 99) }';
+	const output = await play(BOTH, args, "assert(value == 70)", "--trace");
+	for (const expected of [
+		/every rule was kept/,
+		/repeats Ask\(70, "Rex", true/,
+		/Bob's modified client copies Ask\(70, .*: a call of Ann/,
+		/Ask\(-7000, .*: a negative number/,
+		/Ask\(70\.5, .*: a fraction/,
+		/Ask\(nan, .*: NaN/,
+		/Ask\("70", .*: a number as a string/,
+		/Ask\(nothing, "Rex".*: a missing value/,
+		/"Rex\\255".*: invalid UTF-8/,
+		/"REX".*: another letter case/,
+		/"x+….*: a long string/,
+		/false.*: the opposite/,
+		/Ann's .*true, 1, .*: the sender/,
+		/"Name":"Terrain".*: a table that imitates an instance/,
+		/Camera.*: another instance/,
+		/\[8,8\]\): one value twice/,
+		/: a value of an earlier call/,
+	])
+		assert.ok(expected.test(output), String(expected));
+	assert.ok(!output.includes("Not tried"));
+	assert.ok(!/true, (-\d+|0|[6-9]|\d\d+), /.test(output), "no forgery names a user who is not in the game");
+});
+
+test("an error on an honest call still fails a search with exploiters", async () => {
+	assert.match(
+		await play(BOTH, "7", 'error("oops")', "--whole", "--games", "20"),
+		/Broken: no script of the game throws/,
+	);
+});
+
+test("an option that is not a boolean is rejected", async () => {
+	assert.match(await play("exploiters = 3", "7", ""), /exploiters is a number\. Set it to true or false/);
+});
