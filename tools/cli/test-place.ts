@@ -13,11 +13,14 @@ npm run test:place -- <words>   all specs of the files whose path contains all o
 
 async function timeTask(upload: Buffer, script: string, limitSeconds: number): Promise<TaskEnd> {
 	const start = performance.now();
-	const { results, logs } = await runInUpload(upload, script);
-	const seconds = (performance.now() - start) / 1000;
-	const time = `${seconds.toFixed(0)} s of the ${limitSeconds} s that Roblox allows`;
-	note(`A task took ${time}: ${logs.at(-1)}`);
-	return { state: "COMPLETE", results, logs, error: seconds > limitSeconds ? `it took ${time}` : undefined };
+	try {
+		const { results, logs } = await runInUpload(upload, script, limitSeconds);
+		const seconds = Math.round((performance.now() - start) / 1000);
+		note(`A task took ${seconds} s of the ${limitSeconds} s that Roblox allows: ${logs.at(-1)}`);
+		return { state: "COMPLETE", results, logs };
+	} catch (error) {
+		return { state: "FAILED", results: [], logs: [], error: textOf(error) };
+	}
 }
 
 async function runTasks(words: ReadonlyArray<string>): Promise<void> {

@@ -7,13 +7,13 @@ import { SERIALIZED } from "../../kit/host/built.js";
 import { runTask } from "../host/runTask.ts";
 
 /** Runs a task's script on this machine, in the binary place that Roblox would get. */
-export async function runInUpload(upload: Buffer, script: string): ReturnType<typeof runTask> {
+export async function runInUpload(upload: Buffer, script: string, limitSeconds?: number): ReturnType<typeof runTask> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-task-"));
 	try {
 		const [binary, place] = [join(folder, "upload.rbxl"), join(folder, `place${SERIALIZED}`)];
 		writeFileSync(binary, upload);
 		writeFileSync(place, serialize(await readSavedPlace(binary, folder)));
-		return await runTask(place, script);
+		return await runTask(place, script, limitSeconds);
 	} finally {
 		rmSync(folder, { recursive: true, force: true });
 	}
