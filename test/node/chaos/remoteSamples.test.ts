@@ -30,7 +30,8 @@ const BUGS: Readonly<Record<string, readonly [line: string, broken: string]>> = 
 	saveSlots: ["not table.find({ 1, 2, 3 }, slot)", "false"],
 };
 
-const sources: Record<string, string> = {};
+// Each search overwrites the compiled `chaos` module.
+const sources: Record<string, string> = { "chaos.luau": "" };
 for (const language of ["ts", "luau"] as const) {
 	for (const { name, code, exports = ["playerData", name] } of spendingExamples(language)) {
 		if (!(name in BUGS)) continue;
