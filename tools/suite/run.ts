@@ -10,7 +10,7 @@ import { runNodeTests } from "./nodeTests.ts";
 import type { Scope } from "./scope.ts";
 import { checkSpecs, type Selection, selectionOf } from "./specs.ts";
 import { Tally } from "./tally.ts";
-import { filesMatching, nodeFilesOf, usesBuilds } from "./testFiles.ts";
+import { filesMatching, nodeFilesOf, onlyReadsBuilds, usesBuilds } from "./testFiles.ts";
 
 async function runSelectedSpecs(tally: Tally, selection: Selection, compile: () => Promise<void>): Promise<void> {
 	// Few specs need an earlier release, and compiling those takes minutes. So the first pass runs without them.
@@ -59,13 +59,19 @@ async function runScope(tally: Tally, scope: Scope, selection: Selection): Promi
 		const place = await placeReady;
 		if (place !== undefined) await runSpecsOf(tally, scope, place, { ...selection, ...rest });
 	});
-	const integration = tally.guard("integration tests", async () => {
-		await step("compile the package", compilePackage);
-		// Wait for the place, or the first test would start a second compiler on the same folder.
-		if ((await placeReady) !== undefined) await runNodeTests(tally, files.filter(usesBuilds), options);
-	});
+	const packageReady = tally.guard("package", () => step("compile the package", compilePackage).then(() => true));
+	const runIntegration = (selected: ReadonlyArray<string>): Promise<void> =>
+		tally.guard("integration tests", async () => {
+			// Wait for both builds, or the first test would start a second compiler on the same folder.
+			if ((await packageReady) && (await placeReady)) await runNodeTests(tally, selected, options);
+		});
 	const independent = files.filter((file) => !usesBuilds(file));
-	await Promise.all([specs, integration, runNodeTests(tally, independent, options)]);
+	await Promise.all([
+		// The other integration tests take the longest, and alone would leave cores idle after the specs.
+		specs.then(() => runIntegration(files.filter(onlyReadsBuilds))),
+		runIntegration(files.filter((file) => usesBuilds(file) && !onlyReadsBuilds(file))),
+		runNodeTests(tally, independent, options),
+	]);
 }
 
 /** Runs the tests of a scope. If `args` has words, runs instead all tests of the files whose path contains every word. */

@@ -9,6 +9,11 @@ export function usesBuilds(file: string): boolean {
 	return file.startsWith("test/node/integration/") || BY_NAME_ONLY.test(file);
 }
 
+/** Whether an integration test works on copies, and so can run beside the others once the builds are current. */
+export function onlyReadsBuilds(file: string): boolean {
+	return file.startsWith("test/node/integration/releases/");
+}
+
 /** Whether a path contains every word, in any case. A word can also be a path that starts with `./`, or an absolute one. */
 export function matchesWords(file: string, words: ReadonlyArray<string>): boolean {
 	const normalize = (text: string): string => text.toLowerCase().replaceAll("\\", "/");
