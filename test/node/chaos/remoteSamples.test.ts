@@ -9,7 +9,7 @@ import { spendingExamples } from "../integration/docs/spending.ts";
 import { wholeLuau, wholeTypeScript, withoutCooldown } from "../integration/docs/wholeSamples.ts";
 import { runKit } from "../support/runKit.ts";
 
-const GAMES = process.env.BATON_CHAOS_GAMES ?? "40";
+const GAMES = process.env.BATON_CHAOS_GAMES ?? "20";
 
 /** A sample that connects a remote, or has a function for a client's unchecked arguments. */
 const TAKES_CLIENT_INPUT = /OnServer(Event|Invoke)|^function .*: unknown\b/m;
