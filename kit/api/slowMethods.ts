@@ -9,10 +9,10 @@ interface DelayableGame extends BootedGame {
 	readonly delayMethods?: (delay: Delay) => void;
 }
 
-/** Runs `delay` whenever a thread of `server` is about to call a method that yields on Roblox. */
-export function slowMethods(server: Server, booted: DelayableGame, delay: Delay): void {
+/** Runs `pause` whenever a thread of `server` is about to call a method that yields on Roblox. */
+export function slowMethods(server: Server, booted: DelayableGame, pause: Delay): void {
 	booted.delayMethods?.((method) => {
 		// A spec's own thread has another scheduler, so the server must not suspend it.
-		if (server.runner.isCurrent()) delay(method);
+		if (server.runner.isCurrent()) pause(method);
 	});
 }

@@ -24,6 +24,8 @@ export interface Sender {
 interface Related {
 	/** What another call had there, such as another player's item id. */
 	readonly earlier?: defined;
+	/** What the sender has passed to another remote or argument, such as the id of an item that is in use. */
+	readonly elsewhere?: defined;
 	/** Another argument of the call, or another entry of the same table. */
 	readonly sibling?: defined;
 }
@@ -119,8 +121,16 @@ function ofType(value: defined, sender: Sender): Array<Alteration> {
 }
 
 /** Lists what a modified client may send instead of `value`. */
-export function alterationsOf(value: defined, { earlier, sibling }: Related, sender: Sender): Array<Alteration> {
-	const reused = [plausible("a value of an earlier call", earlier), plausible("one value twice", sibling)];
+export function alterationsOf(
+	value: defined,
+	{ earlier, elsewhere, sibling }: Related,
+	sender: Sender,
+): Array<Alteration> {
+	const reused = [
+		plausible("a value of an earlier call", earlier),
+		plausible("a value sent elsewhere", elsewhere),
+		plausible("one value twice", sibling),
+	];
 	return [
 		...ofType(value, sender),
 		...ofPlayer(value, sender),

@@ -1,3 +1,4 @@
+import { SeededRandom } from "../cloud/random";
 import { Alteration, alterationsOf, Sender } from "./alterations";
 
 /** A copy of a call's arguments in which one value is altered. */
@@ -16,6 +17,10 @@ const MAX_ENTRIES = 12;
 export class Forger {
 	/** The last two distinct values that any player has sent, by path and type. */
 	private readonly recent = new Map<string, readonly [latest: defined, previous?: defined]>();
+	/** The last string that each user has sent at each path, by user id. */
+	private readonly strings = new Map<number, Array<{ readonly path: string; readonly text: string }>>();
+
+	public constructor(private readonly random: SeededRandom) {}
 
 	/** Returns the forgeries of a call, in a repeatable order. Does not change `args`. */
 	public forge(remote: string, args: ReadonlyArray<defined>, sender: Sender): Array<Forgery> {
@@ -32,7 +37,8 @@ export class Forger {
 			const nested =
 				typeIs(value, "table") && depth < MAX_DEPTH ? this.copiesOf(value, path, sender, depth + 1) : [];
 			const sibling = entries.find(([, other]) => other !== value && typeOf(other) === typeOf(value))?.[1];
-			const related = { earlier: this.remember(path, value), sibling };
+			const elsewhere = typeIs(value, "string") ? this.rememberString(path, value, sender) : undefined;
+			const related = { earlier: this.remember(path, value), elsewhere, sibling };
 			for (const altered of [...alterationsOf(value, related, sender), ...nested]) {
 				const copy = table.clone(original) as Array<defined>;
 				rawset(copy, key, altered.value);
@@ -40,6 +46,16 @@ export class Forger {
 			}
 		}
 		return copies;
+	}
+
+	/** Records a string, and returns another that the user has sent. Strings of its length come first, as likely ids. */
+	private rememberString(path: string, text: string, { player }: Sender): string | undefined {
+		const sent = (this.strings.get(player.UserId) ?? []).filter((each) => each.path !== path);
+		this.strings.set(player.UserId, [...sent, { path, text }]);
+		const others = sent.map((each) => each.text).filter((other) => other !== text);
+		const alike = others.filter((other) => other.size() === text.size());
+		const choices = alike.isEmpty() ? others : alike;
+		return choices[this.random.fork(`${text} ${path}`).integer(0, choices.size() - 1)];
 	}
 
 	/** Records a value, and returns a different one that was sent at the same path. */

@@ -55,10 +55,10 @@ export class Party {
 		const seat = users.whereIs(user);
 		const products = chaos.products ?? [];
 		pickOne(random, [
-			[3, () => this.go(user, random, id)],
-			[1, () => seat !== undefined && this.leave(user, id)],
-			[size.actionWeight, () => seat !== undefined && this.act(user, seat, random, id)],
-			[products.isEmpty() ? 0 : 3, () => seat !== undefined && this.buy(user, seat, random, id)],
+			[size.weights.join, () => this.go(user, random, id)],
+			[size.weights.leave, () => seat !== undefined && this.leave(user, id)],
+			[size.weights.act, () => seat !== undefined && this.act(user, seat, random, id)],
+			[products.isEmpty() ? 0 : size.weights.buy, () => seat !== undefined && this.buy(user, seat, random, id)],
 		]);
 	}
 

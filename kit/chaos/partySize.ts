@@ -12,8 +12,8 @@ export interface PartySize {
 	readonly pace: number;
 	/** The fault rate, from 0 (no faults) to 1 (no server lasts long). */
 	readonly roughness: number;
-	/** The weight of an action among the steps, where a join has 3 and a leave 1. */
-	readonly actionWeight: number;
+	/** The relative probabilities of a step's kinds. */
+	readonly weights: Readonly<Record<"join" | "leave" | "act" | "buy", number>>;
 }
 
 export function drawSize(random: SeededRandom, mostUsers: number): PartySize {
@@ -23,21 +23,21 @@ export function drawSize(random: SeededRandom, mostUsers: number): PartySize {
 		seconds: random.between(15, 45),
 		pace: random.between(0.2, 1.5),
 		roughness: random.chance(0.35) ? 0 : random.fraction(),
-		actionWeight: 14,
+		weights: { join: 3, leave: 1, act: 14, buy: 3 },
 	};
 }
 
 /**
  * Adapts a size to a game with exploiters. Forgeries need many actions that reach their last step, so the players share
- * fewer servers and act more often. Joins, leaves and server faults keep about their rates per second.
+ * fewer servers, act more often, and stay long enough for a countdown. Server faults are half as frequent.
  */
 export function busier(size: PartySize): PartySize {
-	const { places, pace, roughness, actionWeight } = size;
+	const { places, pace, roughness } = size;
 	return {
 		...size,
 		places: math.ceil(places / 2),
 		pace: pace / 2,
-		roughness: roughness / 2,
-		actionWeight: actionWeight * 3,
+		roughness: roughness / 5,
+		weights: { join: 1, leave: 0.25, act: 42, buy: 3 },
 	};
 }

@@ -53,8 +53,8 @@ test("a failing game shrinks to the forgery that breaks the rule", async () => {
 });
 
 test("the trace names each kind of forgery, and a handler may reject them by throwing", async () => {
-	const args = '70, "Rex", true, ann:neighbour(), workspace.Terrain, { 8, ann:number(10, 99) }';
-	const output = await play(BOTH, args, "assert(value == 70)", "--trace");
+	const args = '70, "Rex", true, ann:neighbour(), workspace.Terrain, { 8, ann:number(10, 99) }, "Tom"';
+	const output = await play(BOTH, args, "assert(value == 70)", "--trace", "--games", "5");
 	for (const expected of [
 		/every rule was kept/,
 		/repeats Ask\(70, "Rex", true/,
@@ -71,7 +71,8 @@ test("the trace names each kind of forgery, and a handler may reject them by thr
 		/Ann's .*true, 1, .*: the sender/,
 		/"Name":"Terrain".*: a table that imitates an instance/,
 		/Camera.*: another instance/,
-		/\[8,8\]\): one value twice/,
+		/\[8,8\].*: one value twice/,
+		/Ask\(70, "Tom".*: a value sent elsewhere/,
 		/: a value of an earlier call/,
 	])
 		assert.ok(expected.test(output), String(expected));
