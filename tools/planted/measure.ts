@@ -1,0 +1,59 @@
+import { join } from "node:path";
+import { StepFailure } from "../lib/failure.ts";
+import { runKitSources, writeGame } from "../lib/kitGames.ts";
+import { fromRoot } from "../lib/root.ts";
+import { BUGS, type Edit } from "./bugs.ts";
+import { plant } from "./plant.ts";
+
+export const GAMES_PER_BUG = 40;
+export const CORRECT_GAMES = 200;
+/** Each game stays in a folder below this one, so that its seeds can be replayed. */
+export const FOLDER = fromRoot("build", "planted");
+
+const WITHOUT_OPTIONS = ["slowCalls", "exploiters"].map((option): Edit => [`${option} = true,`, ""]);
+
+export interface Measurement {
+	/** The path of `Baton.rbxm`. */
+	readonly model: string;
+	readonly firstSeed: number;
+	/** Turns `slowCalls` and `exploiters` off. */
+	readonly isPlain: boolean;
+	readonly print: (text: string) => void;
+}
+
+function search(name: string, edits: ReadonlyArray<Edit>, games: number, { model, firstSeed, isPlain }: Measurement) {
+	const service = { $path: "src", Baton: { $path: model } };
+	const game = writeGame(join(FOLDER, name.replaceAll(/\W+/g, "-")), {
+		"default.project.json": { $className: "DataModel", ServerScriptService: service },
+		...plant(isPlain ? [...edits, ...WITHOUT_OPTIONS] : edits),
+	});
+	return runKitSources("chaos", game, "--first", String(firstSeed), "--games", String(games), "--whole");
+}
+
+/** Searches for each bug whose name contains `filter`, prints the results, and returns the share that was found. */
+export async function findBugs(filter: string, measurement: Measurement): Promise<number> {
+	let [planted, found] = [0, 0];
+	for (const [kind, bugs] of Object.entries(BUGS)) {
+		for (const [name, edits] of Object.entries(bugs).filter(([each]) => each.includes(filter))) {
+			const { code, output } = await search(name, edits, GAMES_PER_BUG, measurement);
+			// A script error does not count, because a mistyped edit would cause one too.
+			const rule = /^Broken: (?!no script|the module|the game loads)(.*)/m.exec(output)?.[1];
+			if (code !== 0 && rule === undefined)
+				throw new StepFailure(`"${name}" does not run. Fix its edits.`, output);
+			planted += 1;
+			if (rule !== undefined) found += 1;
+			const seed = /--seed (\d+)\s*$/.exec(output)?.[1];
+			measurement.print(`${kind}: ${name}: ${rule === undefined ? "MISSED" : `seed ${seed} breaks "${rule}"`}`);
+		}
+	}
+	if (planted === 0) throw new StepFailure(`No bug's name contains "${filter}". See tools/planted/bugs.ts.`);
+	measurement.print(`\nFound ${found} of ${planted} bugs, in at most ${GAMES_PER_BUG} games each.`);
+	return found / planted;
+}
+
+/** Plays the game without a bug, and throws if it breaks a rule. */
+export async function checkCorrectGame(measurement: Measurement): Promise<void> {
+	const { code, output } = await search("correct", [], CORRECT_GAMES, measurement);
+	if (code !== 0) throw new StepFailure("The correct game breaks a rule.", output);
+	measurement.print(`\nThe correct game:\n${output.slice(output.search(/^Action /m)).trim()}`);
+}
