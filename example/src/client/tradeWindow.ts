@@ -1,73 +1,69 @@
-import { fromStored, replica, replicas } from "@rbxts/baton/client";
-import { Players } from "@rbxts/services";
+import { replica } from "@rbxts/baton/client";
+import { describeOffer } from "../shared/offers";
 import { commandRemote, offerRemote } from "../shared/remotes";
-import type { Inventory, Item, Offer } from "../shared/types";
-import { button, group, label, numberBox } from "./ui";
+import { COUNTDOWN_SECONDS } from "../shared/settings";
+import type { Offer, ShownData, TradeView } from "../shared/types";
+import { showPlayers } from "./invitations";
+import { button, group, label, numberBox, redrawable } from "./ui";
 import { openWindow, window } from "./windows";
 
-/** Creates a button that cycles through the player's items, and returns a function that reads the selected one. */
-function itemPicker(parent: Instance): () => Item | undefined {
-	const inventory = replica<Inventory>("PlayerData");
-	let selected: Item | undefined;
-	const advance = (steps: number): void => {
-		const items = inventory.get()?.items ?? [];
-		const index = items.findIndex(({ id }) => id === selected?.id);
-		selected = items[index + steps] ?? items[0];
-		picker.Text = `Item: ${selected?.kind ?? "none"} (click to change)`;
-	};
-	const picker = button(parent, "Item: none", () => advance(1));
-	inventory.observe(() => advance(0));
-	return () => selected;
+const own = replica<ShownData>("PlayerData");
+
+function sendOffer(items: Offer["items"], coins: number | undefined): void {
+	const ids = items.map(({ id }) => id);
+	commandRemote.FireServer("offer", ids, coins);
 }
 
-function offerForm(parent: Instance): Frame {
-	const form = group(parent);
-	const item = itemPicker(form);
-	const price = numberBox(form, "Price in coins");
-	const alone = label(form, "No other player is on this server.");
-	const rows = new Map<Player, Frame>();
-	const addPlayer = (other: Player): void => {
-		if (other === Players.LocalPlayer) return;
-		const row = group(form);
-		rows.set(other, row);
-		alone.Visible = false;
-		const line = label(row);
-		replicas<{ held?: Item }>("Held")
-			.of(other)
-			.observe(({ held }) => {
-				line.Text = `${other.Name} holds ${held?.kind ?? "nothing"}`;
-				if (held !== undefined) line.TextColor3 = fromStored(held.color);
-			});
-		button(row, `Offer to ${other.Name}`, () =>
-			commandRemote.FireServer("offer", other.UserId, price(), item()?.id),
-		);
-	};
-	Players.PlayerAdded.Connect(addPlayer);
-	for (const other of Players.GetPlayers()) addPlayer(other);
-	Players.PlayerRemoving.Connect((other) => {
-		rows.get(other)?.Destroy();
-		rows.delete(other);
-		alone.Visible = rows.isEmpty();
-	});
-	return form;
+function showOffers(parent: Frame, { version, mine, theirs }: TradeView): void {
+	for (const { name, offer, isConfirmed } of [mine, theirs])
+		label(parent, `${name} gives ${describeOffer(offer)}${isConfirmed ? " (confirmed)" : ""}`);
+	if (!mine.isConfirmed) button(parent, "Confirm", () => commandRemote.FireServer("confirm", version));
+	else if (theirs.isConfirmed) task.spawn(countDown, label(parent));
+	button(parent, "Cancel", () => commandRemote.FireServer("cancel"));
 }
 
-function offerView(parent: Instance, { id, sellerName, buyerName, item, price }: Offer): Frame {
-	const view = group(parent);
-	label(view, `${sellerName} offers ${buyerName} a ${item.kind} for ${price} coins`);
-	if (buyerName === Players.LocalPlayer.Name) button(view, "Accept", () => commandRemote.FireServer("accept", id));
-	button(view, "Cancel", () => commandRemote.FireServer("cancel"));
-	return view;
+function countDown(line: TextLabel): void {
+	for (let left = COUNTDOWN_SECONDS; left > 0; left--) {
+		line.Text = `Trading in ${left} s`;
+		task.wait(1);
+	}
+}
+
+function showItems(parent: Frame, { items: offered, coins }: Offer): void {
+	const data = own.get();
+	for (const item of data?.items ?? []) {
+		const rest = offered.filter(({ id }) => id !== item.id);
+		if (rest.size() < offered.size()) button(parent, `Remove ${item.kind}`, () => sendOffer(rest, coins));
+		else if (item.id !== data?.equipped)
+			button(parent, `Add ${item.kind}`, () => sendOffer([...rest, item], coins));
+	}
 }
 
 export function showTradeWindow(): void {
 	const frame = window("Trade");
-	const form = offerForm(frame);
-	let view: Frame | undefined;
-	offerRemote.OnClientEvent.Connect((offer) => {
-		view?.Destroy();
-		view = offer && offerView(frame, offer);
-		form.Visible = offer === undefined;
-		if (offer !== undefined) openWindow(frame);
+	const [idle, trading] = [group(frame), group(frame)];
+	trading.Visible = false;
+	showPlayers(idle, () => openWindow(frame));
+	const history = label(idle);
+
+	let view: TradeView | undefined;
+	const clearOffers = redrawable(trading);
+	// This box is never redrawn, so that the partner's changes do not interrupt typing.
+	const coins = numberBox(trading, "Coins to give");
+	button(trading, "Set coins", () => view && sendOffer(view.mine.offer.items, coins()));
+	const clearItems = redrawable(trading);
+
+	own.observe((data) => {
+		history.Text = data.history.map(({ gave, got }) => `You traded ${gave} for ${got}`).join("\n");
+		if (view !== undefined) showItems(clearItems(), view.mine.offer);
+	});
+	offerRemote.OnClientEvent.Connect((latest) => {
+		view = latest;
+		idle.Visible = view === undefined;
+		trading.Visible = view !== undefined;
+		if (view === undefined) return;
+		showOffers(clearOffers(), view);
+		showItems(clearItems(), view.mine.offer);
+		openWindow(frame);
 	});
 }

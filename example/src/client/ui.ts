@@ -31,6 +31,16 @@ export function group(parent: Instance): Frame {
 	return frame;
 }
 
+/** Reserves a row for contents that change. Each call of the result removes them, and returns an empty frame. */
+export function redrawable(parent: Instance): () => Frame {
+	const row = group(parent);
+	let contents: Frame | undefined;
+	return () => {
+		contents?.Destroy();
+		return (contents = group(row));
+	};
+}
+
 export function label(parent: Instance, text = ""): TextLabel {
 	const row = new Instance("TextLabel");
 	setText(row, text);

@@ -1,7 +1,7 @@
 import { DataDriver, toStored } from "@rbxts/baton";
 import { HttpService } from "@rbxts/services";
 import { START_COINS } from "../shared/settings";
-import type { Inventory, Item } from "../shared/types";
+import type { Item, ShownData } from "../shared/types";
 import { platform, STUDIO_JOB_ID } from "./panel/faults";
 
 /** Creates an item in the color of its first owner. */
@@ -13,7 +13,7 @@ export function newItem(kind: string, owner: Player): Item {
 	};
 }
 
-export interface PlayerData extends Inventory {
+export interface PlayerData extends ShownData {
 	readonly isNew: boolean;
 	/** Unix seconds. */
 	readonly lastPlayed: number;
@@ -22,7 +22,7 @@ export interface PlayerData extends Inventory {
 /** A session lock keeps each player's data on one server at a time. */
 export const playerData = new DataDriver<PlayerData>({
 	name: "PlayerData",
-	defaults: { coins: START_COINS, items: [], isNew: true, lastPlayed: 0 },
+	defaults: { coins: START_COINS, items: [], equipped: false, history: [], isNew: true, lastPlayed: 0 },
 	allOrNothing: true,
 	// Rejects edits that grow a player's data beyond this, so that nobody can fill the write-ahead log.
 	maxBytes: 100_000,

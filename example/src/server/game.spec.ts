@@ -1,7 +1,7 @@
 import { fromStored } from "@rbxts/baton";
 import { Client, Cloud, GameServer } from "@rbxts/baton-kit";
-import { COIN_PACK, PACK_COINS, START_COINS as START } from "../shared/settings";
-import type { Inventory, Item, Offer } from "../shared/types";
+import { COIN_PACK, COUNTDOWN_SECONDS, PACK_COINS, START_COINS as START } from "../shared/settings";
+import type { Inventory, Item, TradeView } from "../shared/types";
 import type { PlayerData } from "./data";
 
 /** Sends a command as the player's client does, and gives the line that the player sees for it. */
@@ -15,7 +15,16 @@ function expectAnswer(answer: string, part: string): void {
 }
 
 const firstItemId = (client: Client): string => client.replica<Inventory>("PlayerData").items[0].id;
-const offerId = (client: Client): number => (client.received("Offer").pop()![0] as Offer).id;
+const versionOf = (client: Client): number => (client.received("Offer").pop()![0] as TradeView).version;
+
+/** Opens a trade of the seller's first item for 10 coins, which only the buyer has yet to confirm. */
+function offerSale(seller: Client, buyer: Client): void {
+	send(seller, "invite", buyer.userId);
+	send(buyer, "accept", seller.userId);
+	send(seller, "offer", [firstItemId(seller)], 0);
+	send(buyer, "offer", [], 10);
+	send(seller, "confirm", versionOf(seller));
+}
 
 interface Stored {
 	readonly Data: PlayerData;
@@ -62,20 +71,22 @@ export = () => {
 		const cid = second.join(3, "Cid");
 		cloud.wait(5);
 		const sword = firstItemId(ann);
-		send(ann, "offer", 2, 1, sword);
-		const cancelled = offerId(bob);
+		offerSale(ann, bob);
+		const cancelled = versionOf(bob);
 		send(ann, "cancel");
 		expectAnswer(bob.receive("Command")[0] as string, "Ann cancelled");
-		expectAnswer(send(ann, "offer", 2, 10, sword), "Offered your sword to Bob");
-		const id = offerId(bob);
-		expectAnswer(send(ann, "offer", 2, 99, sword), "open offer");
-		expectAnswer(send(bob, "accept", cancelled), "closed");
-		expectAnswer(send(ann, "accept", id), "closed");
-		expectAnswer(send(bob, "accept", id), "Bob bought the sword");
-		expectAnswer(ann.receive("Command")[0] as string, "Bob bought the sword");
-		expectAnswer(send(bob, "accept", id), "closed");
-		expectAnswer(send(ann, "offer", 2, 10, sword), "do not have");
-		expectAnswer(send(bob, "offer", cid.userId, 5, sword), "no such player");
+		offerSale(ann, bob);
+		const version = versionOf(bob);
+		send(ann, "invite", 2);
+		expectAnswer(send(bob, "accept", 1), "already trading");
+		expectAnswer(send(bob, "confirm", cancelled), "has changed");
+		expectAnswer(send(ann, "confirm", version), "already confirmed");
+		send(bob, "confirm", version);
+		for (const client of [ann, bob]) expectAnswer(client.receive("Command")[0] as string, "complete");
+		expectAnswer(send(bob, "confirm", version), "closed");
+		offerSale(bob, ann);
+		expectAnswer(send(ann, "offer", [sword], 0), "only your own");
+		expectAnswer(send(bob, "invite", cid.userId), "no such player");
 		expect(storedOf(1).coins).to.equal(START + 10);
 		expect(storedOf(1).items.size()).to.equal(0);
 		expect(storedOf(2).coins).to.equal(START - 10);
@@ -95,22 +106,26 @@ export = () => {
 
 	it("rejects invalid arguments in every command", () => {
 		const ann = first.join(1, "Ann");
-		first.join(2, "Bob");
+		offerSale(ann, first.join(2, "Bob"));
 		const sword = firstItemId(ann);
+		const shown = ann.received("Offer").size();
 		const valid: Array<Array<defined>> = [
 			["shop", "shield"],
-			["offer", 2, 10, sword],
-			["accept", 1],
+			["equip", sword],
+			["invite", 2],
+			["accept", 2],
+			["offer", [sword], 10],
+			["confirm", versionOf(ann)],
 		];
 		for (const command of valid) {
 			for (let index = 1; index < command.size(); index++) {
-				for (const bad of ["x", {}, true, 0.5, 0 / 0, math.huge, 1e300, -1e300]) {
+				for (const bad of ["x", { x: 1 }, true, 0.5, 0 / 0, math.huge, 1e300, -1e300]) {
 					send(ann, ...command.map((value, at) => (at === index ? bad : value)));
 				}
 			}
 		}
-		expectAnswer(send(ann, "offer", 2, -5, sword), "valid price");
-		expect(ann.received("Offer").size()).to.equal(0);
+		expectAnswer(send(ann, "offer", [sword], -5), "number of coins");
+		expect(ann.received("Offer").size()).to.equal(shown);
 		first.close();
 		expect(storedOf(1).coins).to.equal(START);
 		expect(storedOf(1).items.size()).to.equal(1);
@@ -120,9 +135,11 @@ export = () => {
 	it("tells players in its own words that a trade has failed, and logs the error", () => {
 		const [ann, bob] = [first.join(1, "Ann"), first.join(2, "Bob")];
 		cloud.wait(5);
-		send(ann, "offer", 2, 10, firstItemId(ann));
+		offerSale(ann, bob);
+		send(bob, "confirm", versionOf(bob));
+		cloud.wait(COUNTDOWN_SECONDS - 0.2);
 		cloud.fail("DataStore", 25);
-		const answer = send(bob, "accept", offerId(bob));
+		const [answer] = bob.receive("Command");
 		expect(answer).to.equal("That did not work. Please try again.");
 		expect(ann.receive("Command")[0]).to.equal(answer);
 		expect(first.output.some((line) => line.find("aborted")[0] !== undefined)).to.equal(true);
@@ -130,9 +147,8 @@ export = () => {
 
 	it("lets no command reach a user who is not on the server", () => {
 		const ann = first.join(1, "Ann");
-		const sword = firstItemId(ann);
-		for (const userId of [0, -5, 1, 2, 2 ** 52])
-			expectAnswer(send(ann, "offer", userId, 0, sword), "no such player");
+		cloud.wait(5);
+		for (const userId of [0, -5, 1, 2, 2 ** 52]) expectAnswer(send(ann, "invite", userId), "no such player");
 		first.close();
 		expect(storedOf(1).items.size()).to.equal(1);
 		expect(cloud.store("PlayerData").keys().join()).to.equal("Player_1");
@@ -141,9 +157,10 @@ export = () => {
 	it("loses no coin and no item when a server crashes in the middle of a trade", () => {
 		const [ann, bob] = [first.join(1, "Ann"), first.join(2, "Bob")];
 		cloud.wait(5);
-		send(ann, "offer", 2, 10, firstItemId(ann));
+		offerSale(ann, bob);
+		send(bob, "confirm", versionOf(bob));
+		cloud.wait(COUNTDOWN_SECONDS - 0.2);
 		first.crashAtWrite(2);
-		bob.fire("Command", "accept", offerId(bob));
 		cloud.waitUntil(() => !first.isRunning());
 		ann.join(second);
 		bob.join(second);

@@ -2,10 +2,12 @@ import { leaderstats, replicate } from "@rbxts/baton";
 import { MarketplaceService } from "@rbxts/services";
 import { commandRemote } from "../shared/remotes";
 import { newItem, playerData } from "./data";
+import { equip } from "./equipment";
+import { acceptInvitation, invite } from "./invitations";
 import { runTest, startPanel } from "./panel";
 import { processReceipt } from "./purchases";
 import { buyFromShop, earn } from "./shop";
-import { acceptOffer, cancelOffer, offerItem } from "./trading";
+import { cancelTrade, confirmTrade, setOffer } from "./trading";
 
 // 1. Observe and attach: profiles load as players join, and are saved and released as they leave.
 playerData.observe((player, profile) => {
@@ -18,8 +20,11 @@ playerData.observe((player, profile) => {
 	return () => profile.active && profile.set("lastPlayed", os.time());
 });
 leaderstats(playerData, { Coins: (data) => data.coins });
-replicate(playerData, ({ coins, items }) => ({ coins, items }));
-replicate(playerData, ({ items }) => ({ held: items[0] }), { name: "Held", to: "everybody" });
+replicate(playerData, ({ coins, items, equipped, history }) => ({ coins, items, equipped, history }));
+replicate(playerData, ({ items, equipped }) => ({ held: items.find(({ id }) => id === equipped) ?? items[0] }), {
+	name: "Held",
+	to: "everybody",
+});
 playerData.attach();
 startPanel();
 
@@ -27,16 +32,19 @@ startPanel();
 MarketplaceService.ProcessReceipt = processReceipt;
 
 // 3. Commands. Each validates its own arguments, and returns a message for the player.
-const commands: Record<string, (player: Player, first: unknown, second: unknown, third: unknown) => string> = {
+const commands: Record<string, (player: Player, first: unknown, second: unknown) => string> = {
 	earn,
 	shop: buyFromShop,
-	offer: offerItem,
-	accept: acceptOffer,
-	cancel: cancelOffer,
+	equip,
+	invite,
+	accept: acceptInvitation,
+	offer: setOffer,
+	confirm: confirmTrade,
+	cancel: cancelTrade,
 	test: runTest,
 };
-commandRemote.OnServerEvent.Connect((player, name, first, second, third) => {
-	const message = typeIs(name, "string") ? commands[name]?.(player, first, second, third) : undefined;
+commandRemote.OnServerEvent.Connect((player, name, first, second) => {
+	const message = typeIs(name, "string") ? commands[name]?.(player, first, second) : undefined;
 	// A command can yield, and the player can leave meanwhile.
 	if (message !== undefined && player.Parent !== undefined) commandRemote.FireClient(player, message);
 });

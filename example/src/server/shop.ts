@@ -1,5 +1,5 @@
 import { Players } from "@rbxts/services";
-import { EARN_SECONDS, SHOP } from "../shared/settings";
+import { CAPACITY, EARN_SECONDS, SHOP } from "../shared/settings";
 import { newItem, playerData } from "./data";
 import { explain, NOT_LOADED } from "./failures";
 
@@ -22,6 +22,7 @@ export function buyFromShop(player: Player, kind: unknown): string {
 	const profile = playerData.profileOf(player);
 	if (profile === undefined) return NOT_LOADED;
 	if (profile.data.coins < listing.price) return "You cannot pay that";
+	if (profile.data.items.size() >= CAPACITY) return "Your inventory is full";
 	const item = newItem(listing.kind, player);
 	const result = profile.edit((data) => {
 		data.coins -= listing.price;

@@ -14,3 +14,10 @@ export const SHOP: ReadonlyArray<{ readonly kind: string; readonly price: number
 ];
 /** The most coins that one trade can move. */
 export const MAX_PRICE = 1_000_000;
+/** The most items that a player can have. */
+export const CAPACITY = 20;
+export const INVITATION_SECONDS = 30;
+/** The time between the second confirmation and the trade, in which either player can still cancel. */
+export const COUNTDOWN_SECONDS = 3;
+/** How many trades a player's data remembers. */
+export const HISTORY_LENGTH = 5;

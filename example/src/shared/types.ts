@@ -7,16 +7,39 @@ export interface Item {
 	readonly color: Stored<Color3>;
 }
 
-/** The part of a player's data that is replicated to that player. */
 export interface Inventory {
 	readonly coins: number;
 	readonly items: ReadonlyArray<Item>;
 }
 
-export interface Offer {
-	readonly id: number;
-	readonly sellerName: string;
-	readonly buyerName: string;
-	readonly item: Item;
-	readonly price: number;
+export interface PastTrade {
+	/** Unix seconds. */
+	readonly at: number;
+	readonly gave: string;
+	readonly got: string;
+}
+
+/** The part of a player's data that is replicated to that player. */
+export interface ShownData extends Inventory {
+	/** The ID of the equipped item. */
+	readonly equipped: string | false;
+	/** The latest trades, oldest first. */
+	readonly history: ReadonlyArray<PastTrade>;
+}
+
+/** What one player gives in a trade. */
+export type Offer = Inventory;
+
+export interface SideView {
+	readonly name: string;
+	readonly offer: Offer;
+	readonly isConfirmed: boolean;
+}
+
+/** An open trade, as one of its players sees it. */
+export interface TradeView {
+	/** Changes whenever an offer does. */
+	readonly version: number;
+	readonly mine: SideView;
+	readonly theirs: SideView;
 }

@@ -9,10 +9,17 @@ const COMMANDS: Readonly<Record<string, Scene>> = {
 	"offer and accept": {
 		ann: { coins: 100 },
 		bob: ARMED,
+		// The countdown ends among Ann's clicks, after the commit that they begin in.
+		prepare: ({ ann, bob }) => {
+			bob.fire("Command", "invite", ann.userId);
+			ann.fire("Command", "accept", bob.userId);
+			bob.fire("Command", "offer", ["only"], 0);
+			ann.fire("Command", "offer", [], 30);
+		},
 		click: ({ ann, bob }) => {
-			if (bob.isPlaying()) bob.fire("Command", "offer", ann.userId, 30, "only");
-			const offer = ann.received("Offer").pop()?.[0] as { id: number } | undefined;
-			ann.fire("Command", "accept", offer?.id);
+			const views = ann.received("Offer").mapFiltered(([view]) => view as { version: number } | undefined);
+			const version = views.pop()?.version;
+			for (const each of [ann, bob]) if (each.isPlaying()) each.fire("Command", "confirm", version);
 		},
 		mayWait: true,
 		look: belongings,

@@ -95,10 +95,13 @@ export const interruptTrade: Test = (player, profile) => {
 		const before = { ...snapshotOf(player, "Interrupted trade", profile.data), tradedItemId: gem.id };
 		let writesLeft = math.random(1, LAST_CRASH_WRITE);
 		faults.onWrite = () => --writesLeft === 0 && crashServer(before);
-		const traded = exchange(partner, profile, gem.id, PARTNER_PRICE);
+		const traded = exchange(
+			{ profile: partner, offer: { items: [gem], coins: 0 } },
+			{ profile, offer: { items: [], coins: PARTNER_PRICE } },
+		);
 		faults.onWrite = undefined;
 		if (traded.success && traded.value === "committed") crashServer(before);
-		result = traded.success ? `You need ${PARTNER_PRICE} coins` : explain(traded.error);
+		result = traded.success ? `You need ${PARTNER_PRICE} coins and room for an item` : explain(traded.error);
 	}
 	if (faults.isCrashed) return CRASHED;
 	partner.release();

@@ -10,6 +10,7 @@ local Cloud = import("kitLibrary")(scheduler, 1, 2, print).api().Cloud
 
 local HOP, STALL, CRASH, INTERRUPT = "Hop to", "Stall saves", "Simulate a crash", "Interrupt a trade"
 local HANDOFF = "Hand off"
+local COUNTDOWN = 3
 local scenes: { { title: string, play: () -> () } } = {}
 
 local function scene(title: string, play: () -> ())
@@ -36,6 +37,19 @@ local function expectPlaying(screen: any)
 	screen.expect(`Your coins: {coins + 1}\n`)
 end
 
+-- Opens a trade of the seller's item for 30 coins, which only the buyer has yet to confirm.
+local function offerSale(seller: any, buyer: any, kind: string)
+	seller.press("Invite")
+	buyer.press("Accept")
+	seller.press(`Add {kind}`)
+	buyer.expect(`gives {kind}`)
+	buyer.find("Coins to give").Text = "30"
+	buyer.press("Set coins")
+	seller.expect("gives 30 coins")
+	seller.press("Confirm")
+	buyer.expect(`gives {kind} %(confirmed%)`)
+end
+
 scene("the shop and the product", function()
 	local prompted: number?
 	local function prompt(_service: any, _player: any, productId: number)
@@ -60,14 +74,15 @@ scene("the windows collapse, and leave a phone's controls free", function()
 	local ann, server, cloud = begin()
 	local bob = join(server, 2, "Bob")
 	bob.press("Shop$")
-	assert(not bob.sees("Your coins") and not bob.sees("Price in coins"), "all windows are collapsed")
+	assert(not bob.sees("Your coins") and not bob.sees("Invite Ann"), "all windows are collapsed")
 	bob.press("Trade$")
-	assert(bob.sees("Price in coins") and not bob.sees("Your coins"), "one window is open")
+	assert(bob.sees("Invite Ann") and not bob.sees("Your coins"), "one window is open")
 	bob.press("Trade$")
-	ann.find("Price in coins").Text = "1"
-	ann.press("Offer to Bob")
+	ann.press("Invite Bob")
 	cloud:wait(1)
-	assert(bob.sees("^Accept"), "an offer opens the trade window")
+	assert(bob.sees("^Accept"), "an invitation opens the trade window")
+	cloud:wait(31)
+	assert(not bob.sees("^Accept"), "the invitation expires")
 
 	-- A small phone, a large one and a tablet, in landscape.
 	for width, jumpButton in { [568] = 95, [932] = 95, [1024] = 170 } do
@@ -101,27 +116,32 @@ scene("the trade window", function()
 	assert(ann.find("Bob holds").TextColor3.B == 0, "the color of Bob's sword")
 	ann.press("Buy a shield")
 	ann.expect("sword, shield")
-	ann.press("Item: sword")
-	ann.press("Offer to Bob")
-	ann.expect("Enter a valid price")
-	ann.find("Price in coins").Text = "30"
-	ann.press("Offer to Bob")
-	bob.expect("Ann offers Bob a shield for 30 coins")
-	assert(not ann.find("^Accept"), "the seller cannot accept")
+	ann.press("Equip sword")
+	ann.expect("Unequip sword")
+	offerSale(ann, bob, "shield")
+	assert(not ann.find("^Confirm") and not ann.find("Add sword"), "Ann has confirmed, and her sword is equipped")
+	ann.press("Set coins")
+	ann.expect("Enter a number of coins")
+	ann.press("Remove shield")
+	bob.expect("Ann gives nothing$")
 	bob.press("Cancel")
 	ann.expect("Bob cancelled")
-	ann.press("Offer to Bob")
-	bob.press("Accept")
-	ann.expect("Bob bought the shield")
+	offerSale(ann, bob, "shield")
+	bob.press("Confirm")
+	ann.expect("Trading in 2 s")
+	ann.expect("The trade is complete")
+	ann.expect("You traded shield for 30 coins")
 	bob.expect("Your coins: 70\nYour items: sword, shield$")
 
-	ann.press("Offer to Bob")
+	ann.press("Unequip sword")
+	offerSale(ann, bob, "sword")
 	bob.client:leave()
 	ann.expect("No other player")
 	bob.client:join()
 	bob.expect("Your coins: 70")
-	ann.press("Offer to Bob")
-	bob.press("Accept")
+	offerSale(ann, bob, "sword")
+	bob.press("Confirm")
+	cloud:wait(COUNTDOWN + 0.1)
 	bob.client:hop(cloud:startServer(), 0)
 	bob.expect("Your coins: 40\nYour items: sword, shield, sword$", 20)
 	ann.expect("Your coins: 140\nYour items: none")
@@ -217,11 +237,17 @@ for button, pause in { [HOP] = 0, [HANDOFF] = 0, [STALL] = 1, [CRASH] = 7.5, [IN
 	scene(`a buyer accepts during {button}`, function()
 		local ann, server, cloud = begin()
 		local bob = join(server, 2, "Bob")
-		ann.find("Price in coins").Text = "30"
-		ann.press("Offer to Bob")
-		ann.press(button)
-		cloud:wait(pause)
-		bob.press("Accept")
+		offerSale(ann, bob, "sword")
+		-- The countdown ends `pause` seconds after the button is pressed.
+		if pause < COUNTDOWN then
+			bob.press("Confirm")
+			cloud:wait(COUNTDOWN - pause - 0.05)
+			ann.press(button)
+		else
+			ann.press(button)
+			cloud:wait(pause - COUNTDOWN)
+			bob.press("Confirm")
+		end
 		cloud:wait(60)
 		local isSold: boolean = ann.expect("Your items: (%a+)") ~= "sword"
 		bob.expect(if isSold then "Your coins: 70\nYour items: sword, sword$" else "Your coins: 100\nYour items: sword$")
