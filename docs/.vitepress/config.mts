@@ -32,6 +32,7 @@ const MANUAL = [
 	{
 		text: "Many players",
 		items: [
+			{ text: "A trade window", link: "/trade-window" },
 			{ text: "Messages", link: "/reach" },
 			{ text: "Transactions", link: "/transactions" },
 			{ text: "Edits during a trade", link: "/during-commits" },

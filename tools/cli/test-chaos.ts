@@ -1,19 +1,26 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { buildTradeWindows, playTradeWindow } from "../docs/tradeWindows.ts";
 import { compilePackage } from "../lib/compile.ts";
 import { StepFailure, textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { checkTutorials } from "../lib/tutorials.ts";
+import { packBaton, tarballIn } from "../release/tarball.ts";
 
 const USAGE = `npm run test:chaos                  plays ProfileStore's and ProfileService's tutorial games under the kit's chaos,
                                     200 games each on the original and on Baton
 npm run test:chaos -- --games <n>   so many games
-npm run test:chaos -- --compare     also prints the summaries of both, side by side`;
+npm run test:chaos -- --compare     also prints the summaries of both, side by side
+npm run test:chaos -- --window      plays the four versions of the manual's trade window instead`;
 
 function readArguments() {
 	const options = {
 		games: { type: "string", default: "200" },
 		compare: { type: "boolean" },
+		window: { type: "boolean" },
 		help: { type: "boolean" },
 	} as const;
 	try {
@@ -25,13 +32,25 @@ function readArguments() {
 	}
 }
 
+async function checkWindows(games: number): Promise<void> {
+	const folder = mkdtempSync(join(tmpdir(), "baton-windows-"));
+	try {
+		await packBaton(folder);
+		const windows = await buildTradeWindows({ tarball: tarballIn(folder, "baton"), folder });
+		for (const window of windows) print(await playTradeWindow(window, games));
+	} finally {
+		rmSync(folder, { recursive: true, force: true });
+	}
+}
+
 try {
-	const { games, compare, help } = readArguments();
+	const { games, compare, window, help } = readArguments();
 	if (help === true) print(USAGE);
 	else {
 		await makeTestPlace();
 		await step("compile the package", compilePackage);
-		await checkTutorials({ games: Number(games), compares: compare, onResult: print });
+		if (window === true) await checkWindows(Number(games));
+		else await checkTutorials({ games: Number(games), compares: compare, onResult: print });
 	}
 } catch (error) {
 	note(textOf(error));

@@ -21,6 +21,9 @@ export const GROWING_PAGE = "docs/getting-started.md";
 /** The page whose first block ends that program. */
 export const GROWN_PAGE = "docs/trades.md";
 
+/** The page whose blocks are files that import each other. `buildTradeWindows` compiles them together. */
+export const WINDOW_PAGE = "docs/trade-window.md";
+
 /** The pages of the documentation, from the repository's root. */
 export function pages(): ReadonlyArray<string> {
 	const within = (folder: string): Array<string> =>

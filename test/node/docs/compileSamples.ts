@@ -4,7 +4,14 @@ import { join } from "node:path";
 import { StepFailure } from "../../../tools/lib/failure.ts";
 import { runNode } from "../../../tools/lib/process.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
-import { growingPrograms, placeOfLine, type Program, singleBlocks, textOfProgram } from "../../../tools/docs/blocks.ts";
+import {
+	growingPrograms,
+	placeOfLine,
+	type Program,
+	singleBlocks,
+	textOfProgram,
+	WINDOW_PAGE,
+} from "../../../tools/docs/blocks.ts";
 import { DATA, MODULES } from "./modules.ts";
 import { NAMES } from "./names.ts";
 
@@ -59,7 +66,8 @@ export async function checkDocCode(): Promise<void> {
 		writeFileSync(join(folder, ...PLACE, "names.d.ts"), NAMES);
 		writeFileSync(join(folder, ...PLACE, "modules.d.ts"), MODULES);
 		writeFileSync(join(folder, ...PLACE, "data.ts"), DATA);
-		const programs = [...singleBlocks("ts"), ...growingPrograms("ts")];
+		const standalone = singleBlocks("ts").filter(([block]) => block!.page !== WINDOW_PAGE);
+		const programs = [...standalone, ...growingPrograms("ts")];
 		programs.forEach((program, index) => {
 			writeFileSync(join(folder, ...PLACE, `program${index}.ts`), `${textOfProgram(program)}export {};\n`);
 		});

@@ -6,6 +6,7 @@ import {
 	GROWN_PAGE,
 	singleBlocks,
 	textOfProgram,
+	WINDOW_PAGE,
 } from "../../../../tools/docs/blocks.ts";
 
 /** Names a block in both languages. */
@@ -176,7 +177,8 @@ const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
 export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {
 	const growing = growingPrograms(language).at(-1)!;
 	const blocks = [...growing, ...singleBlocks(language).flat()].filter(
-		({ code }) => CHANGES_DATA.test(code) || COPIES_DATA.test(code),
+		// tradeWindow.long.test.ts plays the blocks of that page.
+		({ page, code }) => page !== WINDOW_PAGE && (CHANGES_DATA.test(code) || COPIES_DATA.test(code)),
 	);
 	const at = ({ page, has }: Place): Array<CodeBlock> =>
 		blocks.filter((block) => block.page === page && has.test(block.code));
