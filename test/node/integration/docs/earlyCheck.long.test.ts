@@ -1,0 +1,28 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { copyFolder } from "../../../../kit/host/copyFolder.js";
+import { blocksIn } from "../../../../tools/docs/blocks.ts";
+import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
+import { fromRoot } from "../../../../tools/lib/root.ts";
+import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { tempFolder } from "../../support/tempFolder.ts";
+import { builtModel } from "../builds.ts";
+
+test("the action of docs/chaos.md that sells the offered pet finds a check before the trade", async () => {
+	await makeTestPlace();
+	const game = tempFolder();
+	const service = { $path: "src", Baton: { $path: await builtModel(tempFolder()) } };
+	const script = "src/Window.server.luau";
+	copyFolder(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"));
+	writeGame(game, {
+		"default.project.json": { $className: "DataModel", ServerScriptService: service },
+		"src/chaos.luau": blocksIn("docs/chaos.md", "luau").find(({ code }) => code.includes('"Sell"'))!.code,
+		[script]: readFileSync(join(game, script), "utf8")
+			.replace("not theirs", "$& or not table.find(mine.data.pets, window.pet)")
+			.replace("table.find(from.pets, window.pet)", "$& or #from.pets + 1"),
+	});
+	const { output } = await runKitSources("chaos", game, "--games", "40", "--whole");
+	assert.match(output, /Broken: no pet is made or lost[^]*is congested/);
+});
