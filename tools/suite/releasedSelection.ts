@@ -4,6 +4,8 @@ import { isWithin, type ReleasedEdits } from "./releasedEdits.ts";
 const INTEGRATION = "test/node/integration";
 const IMPATIENT = `${INTEGRATION}/docs/impatient.long.test.ts`;
 const LUAU_TUTORIALS = `${INTEGRATION}/docs/luauTutorials.long.test.ts`;
+const EARLY_CHECK = `${INTEGRATION}/docs/earlyCheck.long.test.ts`;
+const TRADE_WINDOW = `${INTEGRATION}/docs/tradeWindow.long.test.ts`;
 const CONSUMER = `${INTEGRATION}/games/consumer.long.test.ts`;
 const EXAMPLE = `${INTEGRATION}/games/example.test.ts`;
 const LUAU_GAMES = `${INTEGRATION}/games/luauGames.long.test.ts`;
@@ -15,13 +17,16 @@ const PRODUCT_TESTS = [
 	...["admin", "games", "kit"].map((path) => `${INTEGRATION}/${path}`),
 	IMPATIENT,
 	LUAU_TUTORIALS,
+	EARLY_CHECK,
+	TRADE_WINDOW,
 ];
 
 /** The games and data that tests read instead of importing them, each with those tests. */
 export const FIXTURES: Readonly<Record<string, ReadonlyArray<string>>> = {
-	"example/src": [EXAMPLE, IMPATIENT],
-	"example/luau": [LUAU_GAMES, IMPATIENT],
+	example: [EXAMPLE, IMPATIENT],
+	"example/luau": [LUAU_GAMES],
 	"test/consumer": [CONSUMER],
+	"test/economy": ["test/node/tools/planted.test.ts"],
 	"test/engine": [PACKED_KIT],
 	"test/frameworks": [PACKED_KIT],
 	"test/headless": [PACKED_KIT],
@@ -32,7 +37,7 @@ export const FIXTURES: Readonly<Record<string, ReadonlyArray<string>>> = {
 	"test/node/support/luau": [CONSUMER, EXAMPLE, LUAU_GAMES],
 	"test/pitfalls": [EXAMPLE],
 	"test/remoteSamples": ["test/node/chaos/remoteSamples.test.ts"],
-	"test/tutorials": [LUAU_TUTORIALS, `${INTEGRATION}/games/tutorials.long.test.ts`],
+	"test/tutorials": [LUAU_TUTORIALS, EARLY_CHECK, TRADE_WINDOW, `${INTEGRATION}/games/tutorials.long.test.ts`],
 };
 
 /** The module through which tests read the manual's samples. */
@@ -47,6 +52,7 @@ const TEST_CODE = [
 	SAMPLE_READER,
 	"tools/cloud/deskScene.ts",
 	"tools/docs/strictLuau.ts",
+	"tools/docs/tradeWindows.ts",
 	"tools/host/recordServer.ts",
 	"tools/host/serverClient.ts",
 	"tools/lib/tutorials.ts",

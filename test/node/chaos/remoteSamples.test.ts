@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { makeGame } from "../../../tools/lib/packedGame.ts";
+import { fromRoot } from "../../../tools/lib/root.ts";
 import { makeModel } from "../../../tools/release/model.ts";
 import { packedPackages } from "../integration/builds.ts";
 import { spendingExamples } from "../integration/docs/spending.ts";
@@ -28,12 +29,21 @@ const BUGS: Readonly<Record<string, readonly [line: string, broken: string]>> = 
 	market: ["stall.till += offer.price", ""],
 	giftedProduct: ["ctx:get(profile).tokens < 1", "false"],
 	saveSlots: ["not table.find({ 1, 2, 3 }, slot)", "false"],
+	luauExample: [" and (coins :: number) > 0", ""],
 };
+
+/** The Luau example game, without its endless loop that pays every player. */
+const LUAU_EXAMPLE = {
+	name: "luauExample",
+	code: readFileSync(fromRoot("example/luau/src/Main.server.luau"), "utf8").replace(/^while true do.*/ms, ""),
+	exports: ["playerData"],
+};
+const SAMPLES = { ts: spendingExamples("ts"), luau: [...spendingExamples("luau"), LUAU_EXAMPLE] };
 
 // Each search overwrites the compiled `chaos` module.
 const sources: Record<string, string> = { "chaos.luau": "" };
 for (const language of ["ts", "luau"] as const) {
-	for (const { name, code, exports = ["playerData", name] } of spendingExamples(language)) {
+	for (const { name, code, exports = ["playerData", name] } of SAMPLES[language]) {
 		if (!(name in BUGS)) continue;
 		const module = (language === "ts" ? wholeTypeScript : wholeLuau)(withoutCooldown(code), exports);
 		sources[`${language}/${name}.${language}`] = module;
@@ -51,9 +61,8 @@ function search(name: string, version: string, games: string): ReturnType<typeof
 }
 
 test("every sample that takes a client's input is played", () => {
-	const samples = spendingExamples("ts");
-	const played = samples.filter(({ name }) => name in BUGS).map(({ code }) => code);
-	const missing = samples.filter(({ code }) => TAKES_CLIENT_INPUT.test(code) && !played.includes(code));
+	const played = SAMPLES.ts.filter(({ name }) => name in BUGS).map(({ code }) => code);
+	const missing = SAMPLES.ts.filter(({ code }) => TAKES_CLIENT_INPUT.test(code) && !played.includes(code));
 	assert.deepEqual(
 		missing.map(({ name }) => name),
 		[],
@@ -61,7 +70,7 @@ test("every sample that takes a client's input is played", () => {
 });
 
 for (const name of Object.keys(BUGS)) {
-	for (const language of ["ts", "luau"]) {
+	for (const language of ["ts", "luau"].filter((each) => `${each}/${name}.${each}` in sources)) {
 		test(`${name} (${language}) keeps its rules against exploiters and slow calls`, async () => {
 			const { code, output } = await search(name, language, GAMES);
 			assert.equal(code, 0, output);

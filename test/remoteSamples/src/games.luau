@@ -157,8 +157,7 @@ function games.giftedProduct(sample)
 	local function holdingsOf(data)
 		return { balances = { data.coins, 100 * data.tokens } }
 	end
-	-- The driver's view includes messages that wait for a forged user, who never joins.
-	return economy.chaos({ actions = { give = give }, products = { 7654321 }, holdings = { [sample.playerData] = holdingsOf } })
+	return economy.chaos({ actions = { give = give }, products = { 7654321 }, holdings = { PlayerData = holdingsOf } })
 end
 
 function games.saveSlots(sample)
@@ -174,6 +173,14 @@ function games.saveSlots(sample)
 		end
 	end
 	return economy.chaos({ actions = { open = open }, holdings = { PlayerData = coinsAndPets }, rules = rules })
+end
+
+function games.luauExample(sample)
+	economy.fundPlayers(sample.playerData)
+	local function give(player)
+		player:fire("Give", player:friend(), player:number(1, 80))
+	end
+	return economy.chaos({ actions = { give = give }, holdings = { PlayerData = coinsAndPets } })
 end
 
 return games
