@@ -1,3 +1,4 @@
+import { idOrKey } from "../desk/arguments.js";
 import type {
 	Erased,
 	EscrowEffects,
@@ -279,6 +280,6 @@ export function erasedWords({ records, copies, skipped, tailLeftOn, purged, ...e
 }
 
 /** Explains an empty result for a player who was given as text. */
-export function keyNote(who: number | string): Lines {
-	return typeof who === "string" ? [`"${who}" was read as a key. ${NOT_A_NAME}`] : [];
+export function keyNote(who: string): Lines {
+	return typeof idOrKey(who) === "string" ? [`"${who}" was read as a key. ${NOT_A_NAME}`] : [];
 }
