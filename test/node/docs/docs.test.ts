@@ -88,7 +88,7 @@ void test("the text in place of the picture says what the picture shows", () => 
 });
 
 void test("the picture promises the seconds that the search checks, and shows no crash that costs more", async () => {
-	const drawn = /at most (\d+) seconds of progress.*That is (\d+) s for .* and (\d+) s while/s;
+	const drawn = /at most (\d+) seconds of progress.*Up to (\d+) s for .* and (\d+) s while/s;
 	const scenarios = await rowsOf("strained/scenarios.ts", "SCENARIOS");
 	const seconds = ["healthy", "one player", "trading"].map((wanted) =>
 		String(scenarios.find(({ name }) => name === wanted)!.lossSeconds),
