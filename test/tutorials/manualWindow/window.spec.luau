@@ -7,6 +7,12 @@ return function()
 		client:fire("Trade", ...)
 		cloud:wait(0.1)
 	end
+	local function edit(client, change)
+		local loader = server:require("loader")
+		server:run(function()
+			loader.edit(client.player, change)
+		end)
+	end
 	local function latest()
 		return table.remove(ann:received("Trade"))
 	end
@@ -81,13 +87,28 @@ return function()
 		expect(#expectEnd("failed", 100).history).to.equal(0)
 	end)
 
+	it("does not overwrite a pet that has the same id", function()
+		edit(bob, function(data)
+			data.pets.Ann1 = "Dragon"
+		end)
+		agree({ "Ann1" })
+		expect(expectEnd("failed", 100).pets.Ann1).to.equal("Dragon")
+	end)
+
+	it("lets a player who is over the capacity trade a pet away", function()
+		edit(ann, function(data)
+			for number = 1, 5 do
+				data.pets[`Extra{number}`] = "Cat"
+			end
+		end)
+		agree({ "Ann1" })
+		expectEnd("traded", 102)
+	end)
+
 	it("does not trade a pet that is equipped during the countdown", function()
 		agree({ "Ann1" })
-		local edit = server:require("loader").edit
-		server:run(function()
-			edit(ann.player, function(data)
-				data.equipped = "Ann1"
-			end)
+		edit(ann, function(data)
+			data.equipped = "Ann1"
 		end)
 		expectEnd("failed", 100)
 	end)
