@@ -81,8 +81,8 @@ export abstract class ProfileHost {
 				driver.library.platform,
 				"default_erased",
 				`Baton: ${what} at ${gameLine(by)} removed Data${path} from "${this.key}" in store "${store}". ` +
-					"The template has it, so Reconcile will give it back. If it is an item, take it out of the " +
-					"template, and give it to new players once",
+					"Once that is saved, Reconcile restores it from the template. Take items out of the template, " +
+					"and give them to new players once. To empty a field, assign it 0 or false",
 				{ store, key: this.key },
 				`template of ${store}${path}`,
 			);
