@@ -9,6 +9,7 @@ const TRADE_WINDOW = `${INTEGRATION}/docs/tradeWindow.long.test.ts`;
 const CONSUMER = `${INTEGRATION}/games/consumer.long.test.ts`;
 const EXAMPLE = `${INTEGRATION}/games/example.test.ts`;
 const LUAU_GAMES = `${INTEGRATION}/games/luauGames.long.test.ts`;
+const OPERATIONS = "test/node/server/operations.long.test.ts";
 const PACKED_KIT = `${INTEGRATION}/kit/packedKit.long.test.ts`;
 
 /** The Node tests of what Baton ships. The others test the repository's own tools and pages. */
@@ -23,20 +24,19 @@ const PRODUCT_TESTS = [
 
 /** The games and data that tests read instead of importing them, each with those tests. */
 export const FIXTURES: Readonly<Record<string, ReadonlyArray<string>>> = {
+	"docs/record-server.md": [OPERATIONS],
 	example: [EXAMPLE, IMPATIENT],
 	"example/luau": [LUAU_GAMES],
 	"test/consumer": [CONSUMER],
-	"test/economy": ["test/node/tools/planted.test.ts"],
 	"test/engine": [PACKED_KIT],
 	"test/frameworks": [PACKED_KIT],
 	"test/headless": [PACKED_KIT],
 	"test/impatient": [IMPATIENT],
 	"test/luau": [LUAU_GAMES],
 	"test/luau/firstExample.spec.luau": [`${INTEGRATION}/games/releasedExamples.long.test.ts`],
-	"test/node/server/released": ["test/node/server/operations.long.test.ts"],
+	"test/node/server/released": [OPERATIONS],
 	"test/node/support/luau": [CONSUMER, EXAMPLE, LUAU_GAMES],
 	"test/pitfalls": [EXAMPLE],
-	"test/remoteSamples": ["test/node/chaos/remoteSamples.test.ts"],
 	"test/tutorials": [LUAU_TUTORIALS, EARLY_CHECK, TRADE_WINDOW, `${INTEGRATION}/games/tutorials.long.test.ts`],
 };
 
@@ -55,6 +55,8 @@ const TEST_CODE = [
 	"tools/docs/tradeWindows.ts",
 	"tools/host/recordServer.ts",
 	"tools/host/serverClient.ts",
+	"tools/lib/kitGames.ts",
+	"tools/lib/packedGame.ts",
 	"tools/lib/tutorials.ts",
 	"tools/release/checkTypes.ts",
 ];
