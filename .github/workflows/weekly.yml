@@ -36,6 +36,8 @@ jobs:
                     - test -- remoteSamples
                     - models
                     - test:chaos
+                    - test:chaos -- --window
+                    - test:planted
                     # A build that differs from itself has a game that its seed does not replay.
                     - simulate -- --compare HEAD
         steps:
