@@ -41,10 +41,11 @@ return {
 			local seen = {}
 			for _, stored in calm:all("PlayerData") do
 				for _, item in stored.data.items or {} do
-					if seen[item.id] then
-						return tostring(item.id)
+					local id = if type(item) == "table" then item.id else item
+					if seen[id] then
+						return tostring(id)
 					end
-					seen[item.id] = true
+					seen[id] = true
 				end
 			end
 		end,

@@ -90,3 +90,16 @@ test("an error on an honest call still fails a search with exploiters", async ()
 test("an option that is not a boolean is rejected", async () => {
 	assert.match(await play("exploiters = 3", "7", ""), /exploiters is a number\. Set it to true or false/);
 });
+
+test("the module that the command suggests finds a repeated id", async () => {
+	const folder = writeGame(tempFolder(), {
+		"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
+		"src/main.server.luau": `Instance.new("RemoteEvent", game.ReplicatedStorage).Name = "Give"
+			local data = { coins = 0, items = { "Rex", { id = "Rex" } } }
+			game:GetService("DataStoreService"):GetDataStore("PlayerData"):SetAsync("Player_1", data)`,
+	});
+	const { output } = await runKitSources("chaos", folder);
+	writeGame(folder, { "src/chaos.luau": output.slice(output.indexOf("return {")) });
+	const search = await runKitSources("chaos", folder, "--games", "1", "--whole");
+	assert.match(search.output, /Broken: no item id exists twice\s+Rex/);
+});
