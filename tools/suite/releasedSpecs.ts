@@ -39,31 +39,33 @@ async function placeWith(project: string, folders: ReadonlyArray<string>): Promi
 	return place;
 }
 
-/** Returns the released spec files that were edited, or that import an edited helper. */
-export function editedSpecs(edits: ReleasedEdits): Array<string> {
-	const edited = edits.editedWithin(TEST_CODE);
+/** Returns the released spec files that are, or import, an edited module of these folders. */
+export function editedSpecs(edits: ReleasedEdits, folders = TEST_CODE): Array<string> {
+	const edited = edits.editedWithin(folders);
 	return edits.files
 		.filter((file) => isWithin(file, ["test/specs"]) && file.endsWith(".spec.ts"))
 		.filter((spec) => [...edits.modulesOf(spec)].some((module) => edited.includes(module)));
 }
 
 /**
- * Runs a release's specs against today's code: all specs of the edited files, and the short specs of the other files,
- * which an edited emulator could have made pass.
+ * Runs a release's specs against today's code: all specs of the edited files, and the short specs of those that
+ * an edited emulator could have made pass. Any other file compiles to the code that today's suite runs.
  */
 export async function runReleasedSpecs(release: Release): Promise<ReleasedRun> {
 	const [project, edits] = await Promise.all([projectOf(release), ReleasedEdits.since(release), makeSpecPlace()]);
 	const edited = editedSpecs(edits);
-	const run = (place: string, accepts: (file: string) => boolean, leavesOut?: string): Promise<SpecRun> =>
-		runSpecs({ ...specLimits(), place, accepts: (path) => accepts(sourceOf(path)), leavesOut });
-
-	const place = await placeWith(project, ["src", "desk"]);
-	const runs = [await run(place, (file) => !edited.includes(file), "quick")];
+	const runs: Array<SpecRun> = [];
+	const run = async (files: Array<string>, folders: Array<string>, leavesOut?: string): Promise<void> => {
+		if (files.length === 0) return;
+		const accepts = (path: string): boolean => files.includes(sourceOf(path));
+		runs.push(await runSpecs({ ...specLimits(), place: await placeWith(project, folders), accepts, leavesOut }));
+	};
 	const ofKit = edited.filter((file) => isWithin(file, KIT_SPECS));
-	const others = edited.filter((file) => !ofKit.includes(file));
-	if (others.length > 0) runs.push(await run(place, (file) => others.includes(file)));
-	if (ofKit.length > 0)
-		runs.push(await run(await placeWith(project, ["src", "desk", "kit"]), (file) => ofKit.includes(file)));
+	const ofLibrary = edited.filter((file) => !ofKit.includes(file));
+	const onEditedKit = editedSpecs(edits, ["kit"]).filter((file) => !edited.includes(file));
+	await run(ofLibrary, ["src", "desk"]);
+	await run(ofKit, ["src", "desk", "kit"]);
+	await run(onEditedKit, ["src", "desk"], "quick");
 	return {
 		edited,
 		passed: runs.reduce((sum, { passed }) => sum + passed, 0),

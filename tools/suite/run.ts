@@ -68,7 +68,8 @@ async function runScope(tally: Tally, scope: Scope, selection: Selection): Promi
 	const independent = files.filter((file) => !usesBuilds(file));
 	await Promise.all([
 		// The other integration tests take the longest, and alone would leave cores idle after the specs.
-		specs.then(() => runIntegration(files.filter(onlyReadsBuilds))),
+		// Reversed, the released specs come late, when their workers can use every core.
+		specs.then(() => runIntegration(files.filter(onlyReadsBuilds).reverse())),
 		runIntegration(files.filter((file) => usesBuilds(file) && !onlyReadsBuilds(file))),
 		runNodeTests(tally, independent, options),
 	]);
