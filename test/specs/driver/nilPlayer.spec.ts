@@ -5,6 +5,13 @@ import { Game, play } from "../game";
 
 const NIL = undefined as never;
 
+/** Returns the message of the error that `call` throws or returns. */
+function errorOf(call: () => Result<unknown>): string {
+	const [hasReturned, result] = pcall(call);
+	if (!hasReturned) return tostring(result);
+	return result.success ? "it has succeeded" : result.error.message;
+}
+
 export = () => {
 	it("each call that takes a player, user id or profile rejects nil with its own message", () => {
 		simulate({ seed: 1 }, (world) => {
@@ -38,7 +45,7 @@ export = () => {
 			};
 			const unclear = new Array<string>();
 			for (const [name, call] of pairs(calls)) {
-				const message = server.run(() => tostring(pcall(() => call().unwrap())[1]));
+				const message = server.run(() => errorOf(call));
 				if (!holds(message, "Baton: ") || holds(message, "attempt to")) unclear.push(`${name}: ${message}`);
 			}
 			expect(unclear.join("\n")).to.equal("");
