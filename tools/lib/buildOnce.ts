@@ -19,7 +19,8 @@ export async function buildOnce(
 	try {
 		const output = join(staging, basename(target));
 		await build(scratch, output);
-		renameSync(output, target);
+		// Another process may have built it meanwhile.
+		if (!existsSync(target)) renameSync(output, target);
 	} finally {
 		for (const folder of [scratch, staging]) rmSync(folder, { recursive: true, force: true });
 	}

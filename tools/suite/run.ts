@@ -67,9 +67,8 @@ async function runScope(tally: Tally, scope: Scope, selection: Selection): Promi
 		});
 	const independent = files.filter((file) => !usesBuilds(file));
 	await Promise.all([
-		// The other integration tests take the longest, and alone would leave cores idle after the specs.
-		// Reversed, the released specs come late, when their workers can use every core.
-		specs.then(() => runIntegration(files.filter(onlyReadsBuilds).reverse())),
+		// This overlaps the last integration tests, which run one at a time and would leave cores idle.
+		specs.then(() => runIntegration(files.filter(onlyReadsBuilds))),
 		runIntegration(files.filter((file) => usesBuilds(file) && !onlyReadsBuilds(file))),
 		runNodeTests(tally, independent, options),
 	]);

@@ -11,7 +11,7 @@ export function usesBuilds(file: string): boolean {
 
 /** Whether an integration test works on copies, and so can run beside the others once the builds are current. */
 export function onlyReadsBuilds(file: string): boolean {
-	return file.startsWith("test/node/integration/releases/");
+	return file === "test/node/integration/releases/releasedSpecs.long.test.ts";
 }
 
 /** Whether a path contains every word, in any case. A word can also be a path that starts with `./`, or an absolute one. */
