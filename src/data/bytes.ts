@@ -6,6 +6,13 @@ export function bytesIn(value: unknown): string | undefined {
 	return typeIs(value, "string") ? value : undefined;
 }
 
+/** Copies a buffer. Going through a string would hash all of its bytes. */
+export function copyBuffer(source: buffer): buffer {
+	const copy = buffer.create(buffer.len(source));
+	buffer.copy(copy, 0, source);
+	return copy;
+}
+
 /** Returns the length of the common prefix of `a` from offset `at` and `b` from offset `from`. */
 export function commonBytes(a: buffer, at: number, b: buffer, from: number): number {
 	if (from < 0) return 0;

@@ -1,3 +1,4 @@
+import { copyBuffer } from "./bytes";
 import { draftOf, Sources } from "./fold";
 
 type Table = Map<defined, unknown>;
@@ -35,7 +36,7 @@ export function thawAlong(top: Table, keys: ReadonlyArray<defined>, sources: Sou
 export function copyInserted(parent: Table, isOwn: (value: unknown) => boolean): Table {
 	for (const [key, child] of parent) {
 		if (isOwn(child)) continue;
-		if (typeIs(child, "buffer")) parent.set(key, buffer.fromstring(buffer.tostring(child)));
+		if (typeIs(child, "buffer")) parent.set(key, copyBuffer(child));
 		else if (typeIs(child, "table") && !isFrozen(child))
 			parent.set(key, copyInserted(table.clone(child as Table), isOwn));
 	}

@@ -1,3 +1,4 @@
+import { copyBuffer } from "../data/bytes";
 import { stepTo, unstorable } from "../data/check/unstorable";
 import { fold } from "../data/fold";
 import { DataGate } from "../record/dataGate";
@@ -32,7 +33,7 @@ export class FieldChange {
 		if (typeIs(value, "table") || typeIs(value, "buffer")) noteStored(value);
 		// Copy the value, since the caller may keep changing it.
 		if (typeIs(value, "table")) this.value = fold(value, undefined, new Map());
-		else if (typeIs(value, "buffer")) this.value = buffer.fromstring(buffer.tostring(value));
+		else if (typeIs(value, "buffer")) this.value = copyBuffer(value);
 	}
 
 	/** Returns and reports an error if the field is unknown in `data`, or has another type. */
