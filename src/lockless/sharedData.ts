@@ -43,7 +43,7 @@ export class SharedData<T extends object> implements CommitView {
 	protected isUpdating = false;
 	protected readonly changes: Changes;
 	/** Updates that wait for a commit, and all later ones. */
-	protected held: ReadonlyArray<Held<T>> = [];
+	protected held: Array<Held<T>> = [];
 	/** What the store is known to hold, in this server's format. */
 	private base?: DeepReadonly<T>;
 	/** Stands in for the base while this server's commit is being stored. */
@@ -141,7 +141,7 @@ export class SharedData<T extends object> implements CommitView {
 			return;
 		}
 		const update: Held<T> = { change, isDue: extras === undefined };
-		this.held = [...this.held, update];
+		this.held.push(update);
 		extras?.onEnd((isStored) => {
 			update.isDue = isStored;
 			this.release((other) => isStored || other !== update);
@@ -153,9 +153,8 @@ export class SharedData<T extends object> implements CommitView {
 	 * the data without that update, if it is still known.
 	 */
 	private dropNewest(before: DeepReadonly<T> | undefined): void {
-		const { held } = this;
-		if (held.isEmpty()) this.updates.pop();
-		else this.held = held.filter((_, index) => index < held.size() - 1);
+		if (this.held.isEmpty()) this.updates.pop();
+		else this.held.pop();
 		if (before !== undefined) this.setData(before);
 		else this.replay();
 		afterRollback(() => this.announce());
