@@ -76,6 +76,9 @@ export interface LocklessProfile<T extends object> {
 	 * `busy` if other servers' transactions use it for minutes, and `undecided` while the outcome of this server's last
 	 * transaction is unknown.
 	 *
+	 * Returns `aborted` if a spawned thread called it for a change that was then rolled back. Throws while the function
+	 * of a transaction that lists this profile runs, even in a spawned thread.
+	 *
 	 * Other errors: `invalid_data` if an update is no longer valid for the stored data (the others are saved),
 	 * `unknown_outcome` if the DataStore did not respond for an hour, `invalid_record`, `outdated`,
 	 * `migration_mismatch`, `migration_failed`, `recovery_failed`, `tx_marker_invalid`, `profile_closed`.

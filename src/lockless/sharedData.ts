@@ -21,8 +21,10 @@ import { checkRepeatable } from "./repeatedEdits";
 import { Change, Queued, UpdateQueue } from "./updateQueue";
 
 /** An update that is not queued yet. `isDue` is false while it waits for the commit whose function made it. */
-interface Held<T extends object> {
+export interface Held<T extends object> {
 	readonly change: Change<T>;
+	/** Identifies the commit that the update has waited for, if any. */
+	readonly extras?: object;
 	isDue: boolean;
 }
 
@@ -140,7 +142,7 @@ export class SharedData<T extends object> implements CommitView {
 			this.updates.push(change, this.context.store.platform.clock());
 			return;
 		}
-		const update: Held<T> = { change, isDue: extras === undefined };
+		const update: Held<T> = { change, extras, isDue: extras === undefined };
 		this.held.push(update);
 		extras?.onEnd((isStored) => {
 			update.isDue = isStored;

@@ -56,6 +56,8 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 	public version = 0;
 	public stableVersion = 0;
 	public commit?: Commit;
+	/** How often a commit has been rolled back together with changes of this session. */
+	public rollbacks = 0;
 	/**
 	 * Set during a commit. `before` is the data to restore on a rollback. `base` is the data that later edits build on:
 	 * the commit's outcome, unless it was undone.
@@ -229,6 +231,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 
 	private rollBack(to: Snapshot<D>): void {
 		this.hasUntoldDrop ||= this.hasEditsOnTop();
+		if (to.version < this.version) this.rollbacks += 1;
 		this.backlog.discard(this, to.version);
 		this.setLatest(to);
 	}

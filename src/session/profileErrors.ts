@@ -203,7 +203,7 @@ export function badHandler(name: ProfileName, what: string): string {
 export function discardedBeforeSave({ store, key }: ProfileName): BatonError {
 	const message =
 		`Baton: "${key}" in store "${store}" was not saved: save was called while a ` +
-		"function was changing the profile, and that function failed, so its change " +
+		"function was changing the profile, and that function or its commit failed, so its change " +
 		"was discarded. Save after the function has succeeded";
 	return new BatonError("aborted", message, { store, key });
 }
