@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { gameCallsOf } from "../util/gameCalls";
 import { perPlatform } from "../util/perPlatform";
 import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
 import { BulkLine } from "./bulkLine";
@@ -113,7 +114,13 @@ export class RequestBudget {
 
 	/** Like {@link giveWay}, but for a lookup, which also leaves reads for joins, saves and sales. */
 	public giveWayToAll(isCancelled?: () => boolean): boolean {
-		return this.waitWhile(() => this.isShortForLookups(), isCancelled);
+		return this.waitWhile(() => this.isShortForLookups() || this.isNeededToClose(), isCancelled);
+	}
+
+	/** Returns true if a closing server needs the remaining budget for its final writes (rule 7.4). */
+	private isNeededToClose(): boolean {
+		const reserved = gameCallsOf(this.platform).reservedRequests();
+		return reserved > 0 && !this.coversReleases(reserved);
 	}
 
 	/**

@@ -116,7 +116,7 @@ export class ServiceHost<T extends object, M> extends ProfileHost implements Ses
 		this.profile.MetaData.MetaTags = fields.MetaTags as Tags;
 	}
 
-	public listens(when: "before" | "after"): boolean {
+	public listens(when: "before" | "after" | "last"): boolean {
 		const { MetaTagsUpdated, KeyInfoUpdated } = this.profile;
 		return when === "after" && MetaTagsUpdated.GetListenerCount() + KeyInfoUpdated.GetListenerCount() > 0;
 	}

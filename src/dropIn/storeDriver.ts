@@ -68,6 +68,7 @@ export class StoreDriver {
 				library.changes.tell();
 				for (const session of this.sortedSessions()) session.finish("Shutdown");
 			},
+			finalWrites: () => [...this.sessions].filter(([, session]) => session.hasFinalHandlers()).size(),
 			beforeClose: () => {
 				for (const session of this.sortedSessions()) session.awaitReleasing();
 			},

@@ -94,9 +94,9 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 		return { UserIds, RobloxMetaData: RobloxMetaData as object, Cleared: this.processed };
 	}
 
-	public listens(when: "before" | "after"): boolean {
-		const { OnSave, OnAfterSave } = this.profile;
-		return (when === "before" ? OnSave : OnAfterSave).GetListenerCount() > 0;
+	public listens(when: "before" | "after" | "last"): boolean {
+		const { OnSave, OnAfterSave, OnLastSave } = this.profile;
+		return (when === "before" ? OnSave : when === "after" ? OnAfterSave : OnLastSave).GetListenerCount() > 0;
 	}
 
 	public isFilling(): boolean {

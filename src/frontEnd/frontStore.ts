@@ -47,6 +47,8 @@ export interface FrontStoreOptions extends Required<DataStoreHooks> {
 	readonly onUnfinished: (key: string) => void;
 	/** Called at shutdown to end all sessions for the game. Must not yield. */
 	readonly endSessions: () => void;
+	/** Returns the number of sessions whose end runs a final handler of the game. Must not yield. */
+	readonly finalWrites?: () => number;
 	/** Called after that, before the store closes, so that sessions can submit their last changes. May yield. */
 	readonly beforeClose: () => void;
 	/** Called at shutdown after the store has closed. May yield until `deadline` on the platform's clock. */
@@ -157,7 +159,11 @@ export class FrontStore {
 		this.times = this.sharing.times;
 		this.onNudge = this.sharing.onNudge;
 		const { place } = context.store;
-		const sessions = { hurry: () => this.parts.hurry(), end: options.endSessions };
+		const sessions = {
+			hurry: () => this.parts.hurry(),
+			end: options.endSessions,
+			finalWrites: options.finalWrites,
+		};
 		if (!server.enter(isLocal ? undefined : place, (deadline) => this.closeBy(deadline), sessions)) {
 			error(
 				`Baton: this server already uses the store "${place}" through another API; use only ` +

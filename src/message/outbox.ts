@@ -107,6 +107,11 @@ export class Outbox<T extends object> {
 		);
 	}
 
+	/** Estimates the writes that the unfinished sends need. Does not yield. */
+	public pendingWrites(): number {
+		return this.held + this.lines.size();
+	}
+
 	/** As `RequestBudget.awaitMessageTurn`. */
 	public awaitTurn(isClosing: () => boolean, isBehind?: () => boolean): void {
 		const { budget } = this.context.store;
