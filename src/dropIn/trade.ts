@@ -92,11 +92,7 @@ class Trade implements TableChange {
 				mail.open();
 				return change();
 			});
-		const ending = withCleanup(platform, decide, (decided) => {
-			mail.close();
-			if (!decided.ok || !decided.value.ok) this.undo();
-		});
-		const ran = unwrapEnding(ending);
+		const ran = unwrapEnding(withCleanup(platform, decide, () => mail.close()));
 		if (valueOf(ran, author.what, 0) === false) return this.stop("cancelled");
 		if (mail.problem !== undefined) return this.stop(mail.problem);
 		if (!hosts.every(({ session }, index) => session!.scanOutcome(author, before[index])))
@@ -111,11 +107,7 @@ class Trade implements TableChange {
 				hasSent: !mail.isEmpty(),
 			};
 			// This can throw if the function has edited a profile of a strict driver.
-			const [isOk, mistake] = pcall(reportEarlyReturn, extras.run, deed, 2);
-			if (!isOk) {
-				this.undo();
-				error(mistake, 0);
-			}
+			reportEarlyReturn(extras.run, deed, 2);
 		}
 		// Reject the trade if it added an unstorable value. An item that it moved there would be saved in neither
 		// record.

@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { ResolverContext } from "../recovery/context";
 import { Changes } from "../util/changes";
+import { runRestartable } from "../util/restartable";
 import { BackOff, doubling, pauseAfter } from "../util/retry";
 import { Waiter } from "../util/waiter";
 import { keepWorking } from "../util/worker";
@@ -163,8 +164,9 @@ export class KeyQueue {
 	private wake(): void {
 		if (this.isRunning) return this.changes.tell();
 		this.isRunning = true;
-		workOf(this.parts.context.store.platform).start(
-			() => keepWorking(this.parts.context.store.platform, () => this.turn()),
+		const { platform } = this.parts.context.store;
+		workOf(platform).start(
+			() => runRestartable(platform.task, () => keepWorking(platform, () => this.turn())),
 			() => this.changes.tell(),
 		);
 	}

@@ -73,7 +73,8 @@ export class RequestBox {
 			const box = this.holders.some((holdsLocks) => holdsLocks()) ? this.boxes.get(this.jobId) : undefined;
 			const requests = requestsIn(box?.status === "found" ? box.value : undefined);
 			for (const request of requests) {
-				if (!seen.has(idOf(request))) this.platform.task.spawn(() => this.onRequest(request));
+				// Deferred, so that a script timeout in the game's handlers does not end this loop.
+				if (!seen.has(idOf(request))) this.platform.task.defer(() => this.onRequest(request));
 			}
 			seen = new Set(requests.map(idOf));
 		}

@@ -2,15 +2,25 @@ import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
-import { err, ok, Result } from "../result";
+import { Err, err, ok, Result } from "../result";
 import { Commit, CommitView } from "../session/commit";
 import { extrasOf } from "../session/extras";
 import { Changes } from "../util/changes";
-import { afterRollback, currentRun, noteEffect, onRollback, Role, runFunction, running } from "../util/functionRun";
+import {
+	afterRollback,
+	currentRun,
+	noteEffect,
+	onRollback,
+	repairIfTimedOut,
+	Role,
+	runFunction,
+	running,
+} from "../util/functionRun";
 import { Ran, valueOf } from "../util/noYield";
 import { deliverPending, events } from "../util/pendingEvents";
 import { resultOf } from "../util/promises";
 import { sameData } from "../util/sameData";
+import { MAX_TIMEOUTS, TIMEOUT_ERROR } from "../util/scriptTimeouts";
 import { FLUSH } from "../util/timing";
 import { WarningCode } from "../util/warningCodes";
 import { logWarning, warnOnce } from "../util/warnings";
@@ -52,6 +62,8 @@ export class SharedData<T extends object> implements CommitView {
 	private preview?: { readonly outcome: DeepReadonly<T>; hasEditsOnTop: boolean };
 	/** The data of the last `onChanged` event. */
 	private told?: DeepReadonly<T>;
+	/** How often each queued function has hit a script timeout. */
+	private readonly timeouts = new WeakMap<Change<T>, number>();
 
 	public constructor(
 		public readonly context: ResolverContext<T>,
@@ -203,12 +215,16 @@ export class SharedData<T extends object> implements CommitView {
 	/** Applies an update to `data`. Returns an error if it throws, yields or produces invalid data. */
 	protected run(change: Change<T>, data: DeepReadonly<T>): Result<DeepReadonly<T>> {
 		const { store, gate } = this.context;
+		const fail = (why: string): Err =>
+			err(new BatonError("invalid_data", why, { store: store.name, key: this.key }));
+		repairIfTimedOut();
+		// Otherwise this function would block the key's other updates forever.
+		if (this.timeouts.get(change) === MAX_TIMEOUTS) return fail("its function keeps hitting the script timeout");
 		const ran = this.runChange("lenient", change, data, (changed) =>
 			changed === data ? ok(data) : gate.validate(this.key, changed, data, undefined, change),
 		);
 		if (ran.ok) return ran.value;
-		const what = ran.yielded ? "its function yielded, but it must not yield" : `its function threw: ${ran.message}`;
-		return err(new BatonError("invalid_data", what, { store: store.name, key: this.key }));
+		return fail(ran.yielded ? "its function yielded, but it must not yield" : `its function threw: ${ran.message}`);
 	}
 
 	/** Runs an update's function on `data`, and passes its result to `validate`. */
@@ -223,6 +239,8 @@ export class SharedData<T extends object> implements CommitView {
 		const keeps = (ran: Ran<Result<DeepReadonly<T>>>): boolean => {
 			this.isUpdating = outer;
 			running.lockless = outerRun;
+			if (!ran.ok && ran.message === TIMEOUT_ERROR)
+				this.timeouts.set(change, (this.timeouts.get(change) ?? 0) + 1);
 			return ran.ok && ran.value.success;
 		};
 		return runFunction(store.platform, { role, by: change, mode: gate, keeps }, () => {

@@ -9,6 +9,7 @@ import { Validator } from "../data/check/storable";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { noYield } from "../util/noYield";
+import { runRestartable } from "../util/restartable";
 import { Complain, followProfiles, warningOfFailures, warningOnce } from "./follow";
 import { Listeners } from "./listeners";
 import { isPlainView, patchOfNumbers } from "./plainView";
@@ -113,15 +114,17 @@ export class Replicator<T extends object> {
 			while (done < scheduled.size()) this.send(scheduled[done++]);
 		};
 		// Share one `noYield` call, which costs more than most sends.
-		while (done < scheduled.size()) {
-			const ran = noYield(sendRest, this.driver.platform.task.cancel);
-			if (ran.ok) break;
-			this.complain(
-				scheduled[done - 1].profile.key,
-				this.isPicking ? `pick failed: ${ran.message}` : ran.message,
-			);
-			this.isPicking = false;
-		}
+		runRestartable(this.driver.platform.task, () => {
+			while (done < scheduled.size()) {
+				const ran = noYield(sendRest, this.driver.platform.task.cancel);
+				if (ran.ok) break;
+				this.complain(
+					scheduled[done - 1].profile.key,
+					this.isPicking ? `pick failed: ${ran.message}` : ran.message,
+				);
+				this.isPicking = false;
+			}
+		});
 	}
 
 	private send(stream: Stream<T>): void {

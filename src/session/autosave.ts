@@ -1,5 +1,6 @@
 import { Job, SchedulerLike } from "../util/scheduler";
 import { Platform } from "../platform/platform";
+import { runSteps } from "../util/scriptTimeouts";
 import { ExtraSaved, extraSavesOf } from "./extraSaves";
 import { WriteQueue } from "./queue";
 
@@ -136,19 +137,24 @@ export class Autosave {
 		const now = this.platform.clock();
 		const first = this.second;
 		this.second = math.floor(now);
+		// Plan all turns before any save starts, since a save can run the game's code and hit a script timeout.
+		const saves = new Array<() => void>();
 		for (let second = first; second <= this.second; second++) {
 			const turns = this.due.get(second);
 			this.due.delete(second);
 			for (const turn of turns ?? []) {
 				if (this.turns.get(turn.profile) !== turn) continue;
-				if (now >= math.min(turn.saveAt, turn.renewAt, turn.owedAt)) this.take(turn, now);
+				if (now >= math.min(turn.saveAt, turn.renewAt, turn.owedAt) && this.take(turn, now))
+					saves.push(() => turn.profile.queue.keepUp());
 				this.plan(turn);
 			}
 		}
+		runSteps(this.platform, saves);
 		extraSavesOf(this.platform).start();
 	}
 
-	private take(turn: Turn, now: number): void {
+	/** Advances a turn that is due. Returns true if its profile needs a save or a lock renewal. */
+	private take(turn: Turn, now: number): boolean {
 		const { periodSeconds, renewSeconds, coveredSeconds } = this.options;
 		const { profile, phase } = turn;
 		const isSaveDue = now >= turn.saveAt;
@@ -160,7 +166,7 @@ export class Autosave {
 		const age = now - profile.sequence.lastWritten;
 		if (coveredSeconds !== undefined && profile.isCovered?.() === true && age < coveredSeconds) {
 			if (isSaveDue && this.makesExtraSaves && profile.isDirty()) extraSavesOf(this.platform).request(profile);
-			return;
+			return false;
 		}
 		const isHeldBack = (isSaveDue || isOwed) && profile.isHeldBack?.() === true;
 		const isWanted = (isSaveDue || (isOwed && !isHeldBack)) && profile.isDirty();
@@ -168,7 +174,7 @@ export class Autosave {
 		if (isHeldBack || lacksQuota) turn.owedAt = now + TICK_SECONDS;
 		// A lock needs no separate renewal while a write is running or being retried, because that write renews it.
 		const isAged = age > renewSeconds * TURN_SLACK && !profile.queue.isWorking();
-		if ((isWanted && !lacksQuota) || (isRenewalDue && isAged)) profile.queue.keepUp();
+		return (isWanted && !lacksQuota) || (isRenewalDue && isAged);
 	}
 
 	/**

@@ -7,6 +7,7 @@ import { err, ok, Result } from "../result";
 import { Changes } from "../util/changes";
 import { retried } from "../util/operation";
 import { Retry } from "../util/retry";
+import { TIMEOUT_ERROR } from "../util/scriptTimeouts";
 import { Signal } from "../util/signal";
 import { unprotectedReminderOf } from "../util/unprotected";
 import { logWarning } from "../util/warnings";
@@ -186,6 +187,14 @@ export class CommitSide<T extends object> {
 	 * applied, or `profile_closed` or `lock_lost` if the session has ended.
 	 */
 	public step(write: SessionWrite, retry: Retry, isLast = false): Result<WriteDecision> {
+		const [isOk, result] = pcall(() => this.queueStep(write, retry, isLast));
+		if (isOk) return result;
+		// A stored write fires listeners. If one times out, repeat the write as after a lost response, since an abort
+		// would drop the other participants' later edits.
+		return result === TIMEOUT_ERROR ? this.queueStep(write, retry, isLast) : error(result, 0);
+	}
+
+	private queueStep(write: SessionWrite, retry: Retry, isLast: boolean): Result<WriteDecision> {
 		const { session, live } = this;
 		const { queue, tail, unsaved } = this.session.writes;
 		return queue.take(() => {

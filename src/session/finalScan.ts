@@ -1,5 +1,6 @@
 import { Platform } from "../platform/platform";
 import { Body } from "../record/write";
+import { deferRestartable } from "../util/restartable";
 import { LiveData } from "./liveData";
 
 /**
@@ -146,7 +147,7 @@ export class FinalScan {
 		const state: ScanState = isBehind ? { kind: "taking" } : OFF;
 		this.state = state;
 		// This runs inside an `UpdateAsync` transform, which must not yield, so apply the changes in a deferred thread.
-		taskLibrary.defer(() => {
+		deferRestartable(taskLibrary, () => {
 			if (isBehind) {
 				planned.changes.take();
 				this.live.awaitStable();

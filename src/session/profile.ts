@@ -46,10 +46,11 @@ export interface Profile<T extends object> {
 	readonly onLockLost: BatonSignal<[BatonError]>;
 
 	/**
-	 * Adds `amount`, which may be negative, to a top-level number field. It copies no other data, so use it for
-	 * frequent changes. The field must already have a value, except that a driver with empty `defaults` counts a new
-	 * one from 0. Does not yield. Throws if an argument has the wrong type. Errors: as {@link update}, and
-	 * `invalid_data` if the field is unknown or not a number.
+	 * Adds `amount`, which may be negative, to a top-level number field. Use it for frequent changes: it copies only
+	 * the top table and any buffers, and runs `check`. Inside an edit of this profile, it walks the whole draft. The
+	 * field must already have a value, except that a driver with empty `defaults` counts a new one from 0. Does not
+	 * yield. Throws if an argument has the wrong type. Errors: as {@link update}, and `invalid_data` if the field is
+	 * unknown or not a number.
 	 */
 	increment<D>(this: { readonly data: D }, field: NumberFieldOf<D>, amount: number): Result<DeepReadonly<T>>;
 

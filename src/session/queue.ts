@@ -326,6 +326,9 @@ export class WriteQueue {
 	/** Runs one step, write or pause. Returns false if there is nothing to do. */
 	private turn(): boolean {
 		repairIfTimedOut();
+		// A request is still set only if a script timeout has ended the thread that waited for it.
+		this.overtake();
+		this.sending = undefined;
 		const [step] = this.steps;
 		if (step !== undefined) {
 			this.steps = this.steps.filter((other) => other !== step);

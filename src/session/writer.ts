@@ -105,6 +105,8 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 	 */
 	public handedOn?: object;
 	private isUrged = false;
+	/** True while `driver.onSaved` fires, and after a script timeout there. The repeated write then skips it. */
+	private isReporting = false;
 
 	public constructor(
 		private readonly host: WriterHost<T>,
@@ -408,8 +410,11 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			this.traffic.warnIfLarge(this.live.stable);
 		}
 		// Do not report a late response after the session has ended, since the user may have been erased.
-		if (part !== undefined && !hasEnded(this.host.state))
+		if (part !== undefined && !hasEnded(this.host.state) && !this.isReporting) {
+			this.isReporting = true;
 			this.host.context.saved(this.host.name.key, part.data, this.host.profile.userIds);
+		}
+		this.isReporting = false;
 	}
 
 	/** Handles a write that its transform cancelled for the reason `kept`. Ends the session if the lock is gone. */

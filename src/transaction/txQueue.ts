@@ -3,7 +3,7 @@ import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
 import { Extras } from "../session/extras";
 import { perPlatform } from "../util/perPlatform";
-import { Ending, withCleanup } from "../util/scriptTimeouts";
+import { Ending, runSteps, withCleanup } from "../util/scriptTimeouts";
 import { POLL_SECONDS } from "../util/timing";
 import { awaitStart, backpressureOf } from "./backpressure";
 import { LocklessParticipant } from "./locklessParticipant";
@@ -102,10 +102,9 @@ class TxQueue {
 		for (const key of keys) key.reserve();
 		const extras = new Extras(this.platform, leader.participants[0].context.markers);
 		const commit = (): Replies => this.commit(leader, keys, extras);
-		withCleanup(this.platform, commit, (ending) => {
-			extras.end(false);
-			this.conclude(leader, keys, ending);
-		});
+		withCleanup(this.platform, commit, (ending) =>
+			runSteps(this.platform, [() => extras.end(false), () => this.conclude(leader, keys, ending)]),
+		);
 	}
 
 	private conclude(
@@ -114,21 +113,21 @@ class TxQueue {
 		ending: Ending<Replies>,
 	): void {
 		const members = this.groupOf(leader).filter((each) => each.isRunning || (!ending.ok && each === leader));
-		for (const key of keys) key.unreserve();
 		// End all reservations before any reply. A caller that resumes may at once use another request's profile, and
 		// would find it busy.
-		for (const member of members) member.unreserve();
-		for (const member of members) {
+		const unreserves = [...keys, ...members].map((each) => () => each.unreserve());
+		const replies = members.map((member) => () => {
 			const reply = ending.ok ? ending.value.get(member) : (): never => error(ending.thrown, 0);
 			if (reply === undefined || reply === "solo") this.requeue(member, reply === "solo");
 			else this.answer(member, reply);
-		}
-		if (keys.isEmpty()) return;
-		// Start the next commit in a deferred thread, so that a `save` of the key gets its turn between two commits.
-		this.platform.task.defer(() => {
+		});
+		const startNext = (): void => {
 			for (const { profile } of keys) this.inUse.delete(profile);
 			this.startDue();
-		});
+		};
+		// Start the next commit in a deferred thread, so that a `save` of the key gets its turn between two commits.
+		const planNext = (): unknown => keys.isEmpty() || this.platform.task.defer(startNext);
+		runSteps(this.platform, [...unreserves, ...replies, planNext]);
 	}
 
 	private commit(leader: TxRequest, keys: ReadonlyArray<LocklessParticipant<object>>, extras: Extras): Replies {

@@ -1,6 +1,7 @@
 import { Platform } from "../platform/platform";
 import { checkColon } from "./callStyle";
 import { errorText } from "./errorText";
+import { runRestartable } from "./restartable";
 import { logWarning } from "./warnings";
 
 /**
@@ -53,7 +54,8 @@ const ROUNDING_SECONDS = 1e-6;
 class PlannedJob implements Job {
 	public readonly name: string;
 	public cancelled = false;
-	public running = false;
+	/** The thread of the unfinished run, if any. It is dead if a script timeout has ended that run. */
+	public thread?: thread;
 	public readonly rank: number;
 	public readonly periodSeconds: number;
 	/** When the next run was planned, without jitter, so that neither jitter nor delays add up. */
@@ -143,14 +145,18 @@ export class Scheduler implements SchedulerLike {
 		this.timer = this.platform.task.delay(math.max(0, due - this.platform.clock()), () => {
 			this.timer = undefined;
 			this.timerDue = math.huge;
-			this.runDue();
-			this.arm();
+			// After a job's script timeout, finish this round first. That job may be due again, and starve the others.
+			const dueBy = this.platform.clock() + ROUNDING_SECONDS;
+			runRestartable(this.platform.task, () => {
+				this.runDue(dueBy);
+				this.arm();
+			});
 		});
 	}
 
-	private runDue(): void {
+	private runDue(dueBy: number): void {
 		const began = this.platform.clock();
-		const ready = this.jobs.filter((job) => job.due <= began + ROUNDING_SECONDS);
+		const ready = this.jobs.filter((job) => job.due <= dueBy);
 		// Use a bucket sort to keep the order within a rank, because `table.sort` is not stable.
 		const byRank: Array<Array<PlannedJob>> = [[], [], []];
 		for (const job of ready) byRank[job.rank].push(job);
@@ -167,7 +173,7 @@ export class Scheduler implements SchedulerLike {
 
 	private runJob(job: PlannedJob, now: number): void {
 		job.planAfter(now);
-		if (job.running) {
+		if (job.thread !== undefined && coroutine.status(job.thread) !== "dead") {
 			logWarning(
 				this.platform,
 				"job_late",
@@ -176,10 +182,10 @@ export class Scheduler implements SchedulerLike {
 			);
 			return;
 		}
-		job.running = true;
 		this.platform.task.spawn(() => {
+			job.thread = coroutine.running();
 			const [success, problem] = pcall(job.body);
-			job.running = false;
+			job.thread = undefined;
 			if (!success)
 				logWarning(
 					this.platform,

@@ -1,12 +1,13 @@
 import { Platform } from "../platform/platform";
 import { perPlatform } from "./perPlatform";
+import { TIMEOUT_CHECK_SECONDS } from "./restartable";
 import { warnOnce } from "./warnings";
 
 /** The error of a call that a script timeout has interrupted. */
 export const TIMEOUT_ERROR = "Baton: a script timeout interrupted this call";
 
-/** A timeout takes seconds, so the check is due in the next frame. A deferred thread would time out too. */
-const CHECK_SECONDS = 1;
+/** Baton stops repeating a game's function after this many timeouts. One may be due to other code in its thread. */
+export const MAX_TIMEOUTS = 2;
 
 /** How the body of {@link withCleanup} has ended. */
 export type Ending<R> = { readonly ok: true; readonly value: R } | { readonly ok: false; readonly thrown: unknown };
@@ -40,7 +41,7 @@ export class ScriptTimeouts {
 	/** Schedules {@link repair}. Call this before work that a timeout could interrupt. */
 	public watch(): void {
 		if (this.isWatching) return;
-		this.platform.task.delay(CHECK_SECONDS, () => {
+		this.platform.task.delay(TIMEOUT_CHECK_SECONDS, () => {
 			this.isWatching = false;
 			if (!this.cleanups.isEmpty()) this.watch();
 			this.repair();

@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { runRestartable } from "./restartable";
 
 /** A one-shot event with a value: any number of threads wait for it, each with its own time limit. */
 export class Waiter<T> {
@@ -33,7 +34,12 @@ export class Waiter<T> {
 		for (const { timer } of waiting) {
 			if (timer !== undefined) taskLibrary.cancel(timer);
 		}
-		for (const { thread: sleeper } of waiting) wake(taskLibrary, sleeper);
+		if (waiting.size() <= 1) return waiting.forEach(({ thread }) => wake(taskLibrary, thread));
+		// A script timeout in one thread also ends this one, and must not leave the others waiting.
+		let woken = 0;
+		runRestartable(taskLibrary, () => {
+			while (woken < waiting.size()) wake(taskLibrary, waiting[woken++].thread);
+		});
 	}
 
 	private wakeAfter(seconds: number, sleeping: Waiting): void {

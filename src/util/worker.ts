@@ -1,6 +1,6 @@
 import { Platform } from "../platform/platform";
 import { reportBug } from "./invariant";
-import { scriptTimeoutsOf, withCleanup } from "./scriptTimeouts";
+import { Ending, MAX_TIMEOUTS, scriptTimeoutsOf, withCleanup } from "./scriptTimeouts";
 
 /** Calls `turn` until it returns false. An error is reported as a bug, and the loop resumes after 1 s. Yields. */
 export function keepWorking(platform: Platform, turn: () => boolean): void {
@@ -14,12 +14,14 @@ export function keepWorking(platform: Platform, turn: () => boolean): void {
 }
 
 /**
- * Runs {@link keepWorking} in at most one thread at a time. After a script timeout it waits for the next `start`, or the
- * game's loop could freeze the server again and again.
+ * Runs {@link keepWorking} in at most one thread at a time. It restarts after a script timeout, since other callers
+ * may be waiting. After a second one it waits for the next `start`, or it could freeze the server again and again.
  */
 export class Worker {
 	public isRunning = false;
 	private thread?: thread;
+	/** The number of threads in a row that a script timeout has ended. */
+	private timeouts = 0;
 
 	public constructor(
 		private readonly platform: Platform,
@@ -36,9 +38,11 @@ export class Worker {
 			this.thread = coroutine.running();
 			keepWorking(platform, this.turn);
 		};
-		const stop = (): void => {
+		const stop = ({ ok }: Ending<void>): void => {
 			this.isRunning = false;
 			this.thread = undefined;
+			this.timeouts = ok ? 0 : this.timeouts + 1;
+			if (!ok && this.timeouts < MAX_TIMEOUTS) this.start();
 		};
 		platform.task.spawn(() => withCleanup(platform, work, stop));
 	}
