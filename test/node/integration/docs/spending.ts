@@ -96,6 +96,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["openArena", "refund"], hasNoScene: true },
 	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
 	transfer: { page: "docs/drafts.md", has: /function collect/, exports: ["collect"], hasNoScene: true },
+	sellAll: { page: "docs/drafts.md", has: /function sellAll/, exports: ["sellAll"], hasNoScene: true },
 	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
 	onGranted: { page: "docs/receipts.md", has: /bought product/, exports: ["playerData"], hasNoScene: true },
 	guildProduct: {
