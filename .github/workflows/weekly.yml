@@ -27,6 +27,7 @@ jobs:
                     - bench -- --outages
                     - bench -- --load
                     - bench -- --scans
+                    - bench -- --growth
                     - bench -- --server
                     - bench -- --server-scale
                     - bench -- --desk
@@ -43,7 +44,7 @@ jobs:
         steps:
             - uses: actions/checkout@v7
               with:
-                  # The mutants need the builds of the earlier releases.
+                  # The mutants and --growth need the builds of the earlier releases.
                   fetch-depth: 0
             - uses: actions/setup-node@v7
               with:

@@ -7,6 +7,7 @@ import { cpuFigures, cpuLimitsTable } from "../bench/cpuLimits.ts";
 import { benchDesk } from "../bench/desk.ts";
 import { RESULTS_PAGE, writeOrCompare, writeTableTo } from "../bench/document.ts";
 import { benchEconomy } from "../bench/economy.ts";
+import { benchGrowth } from "../bench/growth.ts";
 import { type Limited, type Measured, missesOf } from "../bench/limits.ts";
 import { benchRecordServer } from "../bench/recordServer.ts";
 import { benchServerScale } from "../bench/serverScale.ts";
@@ -22,6 +23,7 @@ npm run bench -- --json    prints the figures as JSON, on the last line
 npm run bench -- --write   writes the tables into the docs; without it, a stale table that is the same on every computer fails
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; fails beyond its limits; takes --write
+npm run bench -- --growth  times operations at ten times their usual size, and edits beside the last release; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the progress lost
 ${WORKLOADS_USAGE}
@@ -37,6 +39,7 @@ function readArguments() {
 				json: { type: "boolean" },
 				write: { type: "boolean" },
 				cpu: { type: "boolean" },
+				growth: { type: "boolean" },
 				replay: { type: "boolean" },
 				paths: { type: "boolean" },
 				crashes: { type: "string" },
@@ -69,7 +72,7 @@ function checkLimits(figures: ReadonlyArray<Limited>): void {
 	}
 }
 
-/** Prints the table of a benchmark of Node programs, and checks its limits. `what` names its place in the docs. */
+/** Prints a table that varies between computers, and checks its limits. `what` names its place in the docs. */
 function report({ lines, figures }: Measured, what: string, write = false): void {
 	const table = markdownTable(lines);
 	if (write) writeTable(what, `${machine()}\n\n${table}`);
@@ -109,6 +112,12 @@ async function main(): Promise<void> {
 		return report(await step("measure large databases", benchServerScale), "the times by size", write);
 	if (server === true)
 		return report(await step("measure the record server", benchRecordServer), "the requests a second", write);
+	if (given.growth === true) {
+		const { growth, comparison } = await benchGrowth();
+		report(growth, "the sizes of --growth", write);
+		print("");
+		return report(comparison, "the releases of --growth", write);
+	}
 	const place = await makeTestPlace();
 	if (given.desk === true)
 		return report(await step("measure the admin CLI", benchDesk), "the admin CLI's requests", write);

@@ -35,13 +35,27 @@ local function warmMemory()
 	end
 end
 
-local load = servers.load(1, function(text)
+local function log(text)
 	emit({ type = "log", text = text })
-end)
+end
+
+-- Returns a `require` for a new copy of Baton: that of a release, or else today's.
+local function newBuild(release: string?)
+	local model = servers.library(1, log)
+	local runtime = model.require(model.find("ReplicatedStorage", "include", "RuntimeLib"))
+	local top = model.find("ServerScriptService", "Baton")
+	local root = if release then model.find("ReplicatedStorage", "include", "earlier", release) else top.src
+	return function(...)
+		-- A release is compiled as a package, whose modules get their runtime from the importer.
+		return runtime.import(top, root, ...)
+	end
+end
+
+local load = servers.load(1, log)
 local bench = load("bench")
 
 emit({ type = "benchTable", rows = bench.rows, libraries = bench.columnsOf(hostArgument("part")) })
-if hostArgument("part") == "cpu" or hostArgument("part") == "busy" then
+if hostArgument("part") == "cpu" or hostArgument("part") == "busy" or hostArgument("part") == "growth" then
 	warmMemory()
 end
 local options = {
@@ -62,6 +76,14 @@ if options.part == "workloads" then
 		emit({ type = "workload", result = load("bench", "workloads").playJob(job, options.boot, cpuClock) })
 		job = hostNext()
 	end
+elseif options.part == "growth" then
+	local growth = load("bench", "growth")
+	growth.compareWithRelease(hostArgument("release"), newBuild, cpuClock, function(row)
+		emit({ type = "compared", row = row })
+	end)
+	growth.measureGrowth(newBuild(), cpuClock, function(row)
+		emit({ type = "grown", row = row })
+	end)
 else
 	bench.play(options, function(cell)
 		emit({ type = "benchCell", cell = cell })

@@ -1,0 +1,94 @@
+import type { Profile } from "../../src";
+import { simulate, withServer } from "../../kit/cloud/simulate";
+import { CpuClock } from "../cpu";
+import { Grown, Round, Timed } from "./figures";
+import { OPERATIONS } from "./operations";
+import { Build, Data, listOf, petsOf, petsWithBuffers, Trial, verify } from "./trial";
+
+const GROWTH_ROUNDS = 5;
+/** A copy's speed depends on where its tables lie in memory, so the comparison uses several copies of each build. */
+const COPIES = 8;
+const ROUNDS_PER_COPY = 60;
+const PETS = 200;
+
+/** A call that adds one coin. */
+interface Call {
+	readonly title: string;
+	/** The calls in one round, which should last about a millisecond. */
+	readonly times: number;
+	readonly earn: (profile: Profile<Data>) => unknown;
+	readonly hasBuffers?: boolean;
+}
+
+const addCoin = (data: Data): number => data.coins++;
+const increment: Call["earn"] = (profile) => profile.increment("coins", 1);
+
+const CALLS: ReadonlyArray<Call> = [
+	{ title: "`increment`", times: 200, earn: increment },
+	{ title: "`increment` with a buffer in each pet", times: 1, earn: increment, hasBuffers: true },
+	{ title: "`edit` without a path", times: 4, earn: (profile) => profile.edit(addCoin) },
+	{ title: "`edit` with a path", times: 50, earn: (profile) => profile.edit(addCoin, []) },
+];
+
+/** Times two variants in turns, so that a busy machine slows both alike. Each goes first in every other round. */
+function alternate(rounds: number, base: () => number, other: () => number): Array<Round> {
+	return listOf(rounds, (round): Round => {
+		if (round % 2 === 0) return [base(), other()];
+		const seconds = other();
+		return [base(), seconds];
+	});
+}
+
+/** Times each operation at its usual size and at ten times that. */
+export function measureGrowth(build: Build, cpuClock: CpuClock, emit: (row: Grown) => void): void {
+	for (const { title, unit, usualSize, play } of OPERATIONS) {
+		const timerOf = (size: number) => (): number => {
+			let seconds = 0;
+			withServer({ cpuClock, switches: { limits: false } }, (server) => {
+				const trial = new Trial(server, build);
+				const units = play(trial, size);
+				seconds = trial.seconds / units;
+			});
+			return seconds;
+		};
+		const sizes = [usualSize, 10 * usualSize] as const;
+		emit({ title, unit, sizes, rounds: alternate(GROWTH_ROUNDS, timerOf(sizes[0]), timerOf(sizes[1])) });
+	}
+}
+
+/** Returns a function that plays one round, and returns the seconds per call. */
+function callTimer(trial: Trial, { times, earn, hasBuffers }: Call): () => number {
+	const [profile] = trial.profiles(1, hasBuffers ? petsWithBuffers(PETS) : petsOf(PETS));
+	return () => {
+		const { coins } = profile.data;
+		trial.seconds = 0;
+		trial.time(() => {
+			for (const _ of $range(1, times)) earn(profile);
+		});
+		verify("coins", profile.data.coins, coins + times);
+		return trial.seconds / times;
+	};
+}
+
+/** Times each call on `release` and on today's code. `newBuild` loads a new copy of either. */
+export function compareWithRelease(
+	release: string,
+	newBuild: (release?: string) => Build,
+	cpuClock: CpuClock,
+	emit: (row: Timed) => void,
+): void {
+	const copies = listOf(COPIES, () => [newBuild(release), newBuild()]);
+	for (const call of CALLS) {
+		const rounds = new Array<Round>();
+		for (const builds of copies) {
+			simulate({ cpuClock, switches: { limits: false } }, (world) => {
+				// The servers need separate stores, or the second would take the first one's lock.
+				const [released, current] = builds.map((build, index) =>
+					callTimer(new Trial(world.startServer(), build, `Players${index}`), call),
+				);
+				for (const round of alternate(ROUNDS_PER_COPY, released, current)) rounds.push(round);
+			});
+		}
+		emit({ title: call.title, rounds });
+	}
+}

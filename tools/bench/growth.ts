@@ -1,0 +1,80 @@
+import type { Grown, Timed } from "../../bench/growth/figures.js";
+import { runLuauProgram } from "../../kit/host/runProgram.js";
+import { StepFailure } from "../lib/failure.ts";
+import { compileReleases, lackOf, LAST_RELEASE } from "../lib/releases.ts";
+import { note, step } from "../lib/report.ts";
+import { fromRoot } from "../lib/root.ts";
+import { makeTestPlace } from "../lib/testPlace.ts";
+import type { Measured } from "./limits.ts";
+
+/** At ten times the size, the time per unit stays the same for linear work, and grows tenfold for quadratic work. */
+const GROWTH_LIMIT = 4;
+const RELEASE_LIMIT = 1.05;
+
+type GrowthEvent =
+	| { readonly type: "log"; readonly text: string }
+	| { readonly type: "grown"; readonly row: Grown }
+	| { readonly type: "compared"; readonly row: Timed };
+
+function median(values: Array<number>): number {
+	return values.sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
+}
+
+/** Divides within each round, since the machine's speed changes between rounds. Skips rounds that the clock missed. */
+function ratioOf({ rounds }: Timed): number {
+	return median(rounds.filter((round) => Math.min(...round) > 0).map(([base, other]) => other / base));
+}
+
+function cellsOf(row: Timed): Array<string> {
+	const micros = ([0, 1] as const).map((side) => 1e6 * median(row.rounds.map((round) => round[side])));
+	return [micros.map((value) => value.toFixed(value < 100 ? 1 : 0)).join(" / "), ratioOf(row).toFixed(2)];
+}
+
+export function judgeGrowth(rows: ReadonlyArray<Grown>): Measured {
+	return {
+		lines: [
+			["Operation", "Sizes", "Unit", "µs per unit", "Ratio"],
+			...rows.map((row) => [row.title, row.sizes.join(" / "), row.unit, ...cellsOf(row)]),
+		],
+		figures: rows.map((row) => ({
+			name: `${row.title}, growth per ${row.unit}`,
+			value: ratioOf(row),
+			limit: GROWTH_LIMIT,
+		})),
+	};
+}
+
+export function judgeComparison(rows: ReadonlyArray<Timed>): Measured {
+	return {
+		lines: [["Call", `µs: ${LAST_RELEASE} / now`, "Ratio"], ...rows.map((row) => [row.title, ...cellsOf(row)])],
+		figures: rows.map((row) => ({
+			name: `${row.title}, relative to the last release`,
+			value: ratioOf(row),
+			limit: RELEASE_LIMIT,
+		})),
+	};
+}
+
+/** Times the operations of `bench/growth` at two sizes, and its calls beside the last release. */
+export async function benchGrowth(): Promise<{ growth: Measured; comparison: Measured }> {
+	const [missing] = await compileReleases([LAST_RELEASE]);
+	if (missing !== undefined) throw new StepFailure(`--growth needs the last release, and ${lackOf(missing)}`);
+	const places = [await makeTestPlace()];
+	const folder = fromRoot("tools", "host", "luau");
+	const [grown, compared]: [Array<Grown>, Array<Timed>] = [[], []];
+	await step("measure growth", (progress) =>
+		runLuauProgram<GrowthEvent>(
+			{ places, folder, program: "bench", argument: { part: "growth", release: LAST_RELEASE } },
+			{
+				limitSeconds: 1200,
+				onEvent: (event) => {
+					if (event.type === "log") note(event.text);
+					if (event.type === "grown") grown.push(event.row);
+					if (event.type === "compared") compared.push(event.row);
+					if ("row" in event) progress(event.row.title);
+				},
+			},
+		),
+	);
+	return { growth: judgeGrowth(grown), comparison: judgeComparison(compared) };
+}
