@@ -2,6 +2,7 @@ import { patched } from "../../src/data/applyPatch";
 import type * as Patches from "../../src/data/patch";
 import type * as Scanners from "../../src/dropIn/scanner";
 import { sameData } from "../../src/util/sameData";
+import { collectGarbage, collectSince } from "../../kit/cloud/garbage";
 import { Data, listOf, Pet, petsOf, petsWithBuffers, Trial, verify } from "./trial";
 
 export interface Operation {
@@ -52,8 +53,17 @@ function queueInOutage(trial: Trial, edits: number): number {
 	const boss = trial.lockless();
 	const outage = server.world.faults.add({ service: "DataStore", effect: "failBefore" });
 	const hit = (times: number) => listOf(times, () => boss.increment("coins", 1));
-	server.run(() => hit(edits - LAST_EDITS));
+	server.run(() => {
+		for (const _ of $range(1, edits - LAST_EDITS)) {
+			const heapKb = gcinfo();
+			hit(1);
+			// Edits that copied the queue would outrun the garbage collector, and fill the heap.
+			collectSince(heapKb);
+		}
+	});
 	verify("a save during the outage", server.run(() => boss.save()).success, false);
+	// A collection that the earlier edits have started would otherwise slow the timed ones.
+	collectGarbage(1);
 	trial.time(() => hit(LAST_EDITS));
 	outage.remove();
 	server.run(() => boss.save().unwrap());
@@ -167,7 +177,7 @@ export const OPERATIONS: ReadonlyArray<Operation> = [
 	{ title: "A drop-in's shutdown", unit: "player", usualSize: 20, play: dropInShutdown },
 	{ title: "A driver's shutdown", unit: "player", usualSize: 20, play: driverShutdown },
 	{ title: "A drop-in's scan", unit: "pet", usualSize: 200, play: scan },
-	{ title: `The last ${LAST_EDITS} lockless edits of an outage`, unit: "edit", usualSize: 6000, play: queueInOutage },
+	{ title: `The last ${LAST_EDITS} lockless edits of an outage`, unit: "edit", usualSize: 4000, play: queueInOutage },
 	{ title: "A lockless flush", unit: "edit", usualSize: 300, play: flush },
 	{ title: `Listeners that edit, out of ${LISTENERS}`, unit: "listener call", usualSize: 5, play: editingListeners },
 	{ title: "Connecting and disconnecting", unit: "listener", usualSize: 200, play: connections },
