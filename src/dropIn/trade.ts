@@ -66,6 +66,12 @@ class Trade implements TableChange {
 	};
 
 	public readonly run = (extras: Extras): boolean => {
+		const apply = (): boolean => this.apply(extras);
+		// This also covers `OnSave` after the game's function, where a script timeout must not leave half of a trade.
+		return unwrapEnding(withCleanup(this.library.platform, apply, ({ ok }) => ok || this.undo()));
+	};
+
+	private apply(extras: Extras): boolean {
 		const { hosts, mail, change } = this;
 		const { platform } = this.library;
 		const cooldowns = cooldownsOf(hosts);
@@ -119,7 +125,7 @@ class Trade implements TableChange {
 		if (after.every((data, index) => data === before[index]) && mail.isEmpty() && extras.guests.isEmpty())
 			for (const { session } of hosts) session!.expectNoChange(author);
 		return true;
-	};
+	}
 
 	public readonly takePosts = (): ReadonlyArray<Post> => this.mail.takePosts();
 

@@ -8,7 +8,6 @@ import { Coordinator } from "../transaction/coordinator";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { behindStuck, busy, keptProblem } from "../transaction/txErrors";
 import { firstClosed, mayBeStored, whileReserved, withExtras } from "../transaction/whileReserved";
-import { unwrapEnding, withCleanup } from "../util/scriptTimeouts";
 import { MOMENT_SECONDS } from "../util/timing";
 import { FrontSession } from "./frontSession";
 
@@ -23,7 +22,7 @@ export interface TableChange {
 	readonly run: (extras: Extras) => boolean;
 	/** Returns the messages that the game's function has sent. */
 	readonly takePosts: () => ReadonlyArray<Post>;
-	/** Restores the tables if `run` throws, or if the trade is rejected after it. */
+	/** Restores the tables if the trade is rejected after `run`. No other game code has run in between. */
 	readonly undo: () => void;
 }
 
@@ -55,10 +54,7 @@ export function tradeTables(sessions: ReadonlyArray<FrontSession>, change: Table
 		const closed = firstClosed(sides);
 		if (closed !== undefined) return err(closed);
 		if (backlogOf(platform).isStuck()) return err(behindStuck(participants[0]));
-		// `run` also fires `OnSave` after the game's function, where a script timeout must not leave half of a trade.
-		const decide = (): boolean => change.run(extras);
-		if (!unwrapEnding(withCleanup(platform, decide, (ending) => ending.ok || change.undo())))
-			return ok({ kind: "stopped" });
+		if (!change.run(extras)) return ok({ kind: "stopped" });
 		const [sender] = participants;
 		const sends = change.takePosts().map((post) => ({ ...post, sender }));
 		const coordinator = new Coordinator(

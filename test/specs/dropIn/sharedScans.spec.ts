@@ -31,6 +31,26 @@ export = () => {
 		must(scans <= 6, `it took ${scans} scans`);
 	});
 
+	it("a late write is stored before Data is cleared, even if the last session's OnLastSave yields", () => {
+		scansOf(({ server }, profiles) =>
+			server.run(() => {
+				profiles[profiles.size() - 1].OnLastSave.Connect(() => server.task.wait(0.1));
+				const [first] = profiles;
+				server.task.spawn(() => {
+					first.EndSession();
+					server.task.wait();
+					first.Data.coins = 7;
+					server.task.wait();
+					table.clear(first.Data as unknown as Map<string, unknown>);
+				});
+				for (const profile of profiles.filter((each) => each !== first)) {
+					profile.Data.coins = 7;
+					profile.EndSession();
+				}
+			}),
+		);
+	});
+
 	it("sessions that end together share their scans, and keep writes from right after EndSession", () => {
 		const scans = scansOf(({ server }, profiles) =>
 			server.run(() => {
