@@ -1,5 +1,4 @@
 import { Platform } from "../platform/platform";
-import { runRestartable } from "./restartable";
 
 /** A one-shot event with a value: any number of threads wait for it, each with its own time limit. */
 export class Waiter<T> {
@@ -34,12 +33,7 @@ export class Waiter<T> {
 		for (const { timer } of waiting) {
 			if (timer !== undefined) taskLibrary.cancel(timer);
 		}
-		if (waiting.size() <= 1) return waiting.forEach(({ thread }) => wake(taskLibrary, thread));
-		// A script timeout in one thread also ends this one, and must not leave the others waiting.
-		let woken = 0;
-		runRestartable(taskLibrary, () => {
-			while (woken < waiting.size()) wake(taskLibrary, waiting[woken++].thread);
-		});
+		wakeAll(taskLibrary, waiting);
 	}
 
 	private wakeAfter(seconds: number, sleeping: Waiting): void {
@@ -55,6 +49,13 @@ export class Waiter<T> {
 interface Waiting {
 	readonly thread: thread;
 	timer?: thread;
+}
+
+/** Removes and wakes the threads. A script timeout in one also ends the caller, so a timer then wakes the rest. */
+function wakeAll(taskLibrary: Platform["task"], waiting: Array<Waiting>): void {
+	const timer = waiting.size() > 1 ? taskLibrary.delay(0, () => wakeAll(taskLibrary, waiting)) : undefined;
+	while (!waiting.isEmpty()) wake(taskLibrary, waiting.shift()!.thread);
+	if (timer !== undefined) taskLibrary.cancel(timer);
 }
 
 /** A thread that was cancelled while it waited stays dead. */
