@@ -162,7 +162,7 @@ export class FrontStore {
 		const sessions = {
 			hurry: () => this.parts.hurry(),
 			end: options.endSessions,
-			finalWrites: options.finalWrites,
+			finalWrites: isLocal ? undefined : options.finalWrites,
 		};
 		if (!server.enter(isLocal ? undefined : place, (deadline) => this.closeBy(deadline), sessions)) {
 			error(
