@@ -95,7 +95,8 @@ export interface Profile<T extends object> {
 	 *
 	 * Errors:
 	 * - `roblox`: the DataStore still fails after retries at 1, 2, 4 and 8 s. Baton keeps retrying in the background.
-	 * - `aborted`: a listener or spawned thread called it for a change that was then rolled back.
+	 * - `aborted`: a listener or spawned thread called it for a change that was then rolled back. After any other
+	 *   error the change may still be saved, so do not repeat it.
 	 * - `undecided`: Baton does not know yet whether the profile's last transaction is committed.
 	 * - `lock_lost`, `released`, `unresolved_transaction`: as in {@link update}.
 	 */

@@ -56,8 +56,8 @@ const STUDIO = {
 /** Your data and your functions */
 const GAME_CODE = {
 	/**
-	 * Edits took over 0.6 s within 30 s, or in Studio one edit took over 1 ms. An edit copies all data. Or ten or more
-	 * nested calls of one function took over a frame, or 1 ms in Studio.
+	 * Edits took over 0.6 s within 30 s, or in Studio one edit took over 1 ms. An edit copies all data. It also fires
+	 * if ten or more nested calls of one function take over a frame, or 1 ms in Studio. The kit's clock never causes it.
 	 * @fix Use [`increment` or `set`](editing.md#one-field), or give the edit a [path](drafts.md#large-data). If it has
 	 * one, the tables along it are large or your function is slow. For nested calls,
 	 * [call each helper once](drafts.md#helpers-in-a-loop).
