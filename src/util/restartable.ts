@@ -12,7 +12,10 @@ export function runRestartable(taskLibrary: TaskLibrary, body: () => void): void
 	watch(taskLibrary, coroutine.running(), body)();
 }
 
-/** Like {@link runRestartable}, in a deferred thread, which another's timeout can end before it starts. Does not yield. */
+/**
+ * Like {@link runRestartable}, but in a deferred thread. A timeout in an earlier thread can end that one before it has
+ * started. Does not yield.
+ */
 export function deferRestartable(taskLibrary: TaskLibrary, body: () => void): void {
 	const thread = taskLibrary.defer(() => run());
 	const run = watch(taskLibrary, thread, body);

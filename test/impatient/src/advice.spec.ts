@@ -57,7 +57,7 @@ export = () => {
 				const driver = new library.DataDriver({ name: "Pets", defaults, check, allOrNothing: true });
 				const seller = driver.load(1).unwrap();
 				const sell = () => `${sellAll(seller)}: ${seller.data.coins} coins, ${seller.data.pets.size()} pets`;
-				seller.set("pets", new Array(2000, { price: 3 }));
+				seller.set("pets", table.create(2000, { price: 3 }));
 				expect(sell()).to.equal("false: 1 coins, 2000 pets");
 				seller.set("coins", 0);
 				for (const _ of $range(1, 2)) expect(sell()).to.equal("true: 6000 coins, 0 pets");

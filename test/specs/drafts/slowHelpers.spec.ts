@@ -11,7 +11,7 @@ const HELPERS: ReadonlyArray<(profile: Profile<Data>) => unknown> = [
 	(profile) => profile.update((data) => ({ ...data, coins: data.coins + 1 })),
 ];
 
-/** Returns the `slow_edit` warnings of `rounds` functions that each call `helper` `calls` times, at `seconds` a call. */
+/** Returns the `slow_edit` warnings of `rounds` functions that call `helper` `calls` times, at `seconds` each. */
 function warningsOf(way: Ways[string], calls: number, seconds: number, helper = HELPERS[0], rounds = 2): Array<string> {
 	let warnings = new Array<string>();
 	simulate({}, (world) => {

@@ -41,7 +41,7 @@ export = () => {
 					server.task.wait();
 					first.Data.coins = 7;
 					server.task.wait();
-					table.clear(first.Data as unknown as Map<string, unknown>);
+					table.clear(first.Data);
 				});
 				for (const profile of profiles.filter((each) => each !== first)) {
 					profile.Data.coins = 7;
