@@ -141,7 +141,6 @@ export class Scheduler implements SchedulerLike {
 		for (const job of this.jobs) due = math.min(due, job.due);
 		if (due >= this.timerDue || due === math.huge) return;
 		if (this.timer !== undefined) this.platform.task.cancel(this.timer);
-		this.timerDue = due;
 		this.timer = this.platform.task.delay(math.max(0, due - this.platform.clock()), () => {
 			this.timer = undefined;
 			this.timerDue = math.huge;
@@ -152,6 +151,8 @@ export class Scheduler implements SchedulerLike {
 				this.arm();
 			});
 		});
+		// Set this last, so that a script timeout cannot leave it without a timer.
+		this.timerDue = due;
 	}
 
 	private runDue(dueBy: number): void {
