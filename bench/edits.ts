@@ -1,5 +1,5 @@
 import { DataDriver, Draft, EditPath, Profile } from "../src";
-import { Mirror } from "../src/dropIn/mirror";
+import { Mirror } from "../src/dropIn/scans/mirror";
 import { OpenProfile } from "../src/session/openProfile";
 import { simulate } from "../kit/cloud/simulate";
 import { Cell, Row } from "./cell";

@@ -1,5 +1,5 @@
-import { LARGE_ENTRIES } from "../src/data/largeTables";
-import { scannerOf } from "../src/dropIn/scanner";
+import { LARGE_ENTRIES } from "../src/editing/largeTables";
+import { scannerOf } from "../src/dropIn/scans/scanner";
 import { Platform } from "../src/platform/platform";
 import { InPlaceProfile } from "./peers/inPlaceGame";
 

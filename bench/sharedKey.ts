@@ -2,7 +2,7 @@ import { simulate } from "../kit/cloud/simulate";
 import { TraceFilter } from "../kit/cloud/trace";
 import { World } from "../kit/cloud/world";
 import { DataDriver, transaction } from "../src";
-import { LINES_MAP } from "../src/lockless/turnstile";
+import { LINES_MAP } from "../src/lockless/lockQueue";
 import { Platform } from "../src/platform/platform";
 import { Cell, Row } from "./cell";
 

@@ -120,7 +120,7 @@ export interface ErrorDetails {
 const NAME = "Baton: ";
 
 /** Returns `text` with Baton's prefix at the start, and removes the prefix from any messages that it quotes. Pure. */
-export function signed(text: string): string {
+export function withPrefix(text: string): string {
 	const [unsigned] = text.gsub(NAME, "");
 	return NAME + unsigned;
 }
@@ -145,7 +145,7 @@ export class BatonError {
 
 	public constructor(errorType: ErrorType, message: string, details: ErrorDetails = {}) {
 		this.type = errorType as ErrorTypeOf<this>;
-		this.message = signed(message);
+		this.message = withPrefix(message);
 		this.store = details.store;
 		this.key = details.key;
 		this.holder = details.holder;

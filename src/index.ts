@@ -12,12 +12,12 @@ export { UserLike } from "./platform/user";
 // Profiles: reading and editing data, with or without a session lock.
 export { Profile } from "./session/profile";
 export { LocklessProfile } from "./lockless/locklessProfile";
-export { Draft, editing, EditPath } from "./session/editing";
-export { FieldOf, NumberFieldOf } from "./session/fields";
+export { Draft, editing, EditPath } from "./session/edits/editing";
+export { FieldOf, NumberFieldOf } from "./session/edits/fields";
 
 // Data types, migrations, and storing Roblox values.
 export { DeepReadonly } from "./data/deepReadonly";
-export { Migration } from "./data/migrations";
+export { Migration } from "./record/migrations";
 export { fromStored, RobloxValue, Stored, toStored } from "./data/robloxValues";
 
 // Results, errors and signals.
@@ -57,8 +57,8 @@ export { RankedUser } from "./leaderboard/boardStore";
 
 // Monitoring: health, warnings and metrics.
 export { Health, health, onMetric, onWarning, ServiceStatus } from "./driver/monitoring";
-export { BatonWarning, WarningSeverity } from "./util/warnings";
-export { MetricHandler } from "./util/metrics";
+export { BatonWarning, WarningSeverity } from "./util/diagnostics/warnings";
+export { MetricHandler } from "./util/diagnostics/metrics";
 
 // Drop-in replacements for ProfileStore and ProfileService.
 export { ProfileService, ProfileStore } from "./dropIn";
@@ -83,11 +83,11 @@ export {
 } from "./dropIn/storeTypes";
 
 // Importing data from other libraries.
-export { DataStore2Options, fromDataStore2 } from "./legacy/fromDataStore2";
-export { fromLapis } from "./legacy/fromLapis";
-export { fromProfileStore, ProfileExtras } from "./legacy/fromProfileStore";
-export { LegacyOptions } from "./legacy/legacyOptions";
-export { ImportLegacy, LegacyFormat, LegacyKeyInfo, LegacyLock, LegacyRecord } from "./legacy/importLegacy";
+export { DataStore2Options, fromDataStore2 } from "./importers/fromDataStore2";
+export { fromLapis } from "./importers/fromLapis";
+export { fromProfileStore, ProfileExtras } from "./importers/fromProfileStore";
+export { LegacyOptions } from "./importers/legacyOptions";
+export { ImportLegacy, LegacyFormat, LegacyKeyInfo, LegacyLock, LegacyRecord } from "./importers/importLegacy";
 
 // Storage backends: HTTP, in-memory, and the interface for a custom one.
 export { httpBackend } from "./backend/http/http";
@@ -124,7 +124,7 @@ export { Journal, JournalEntry, JournalState } from "./recovery/journal";
 export { Platform } from "./platform/platform";
 export { robloxPlatform } from "./platform/roblox";
 export { Kernel, KernelEvents, KernelSessions, plainKernel } from "./driver/kernel";
-export { Job, JobOptions, JobPriority, Scheduler, SchedulerLike, SchedulerOptions } from "./util/scheduler";
+export { Job, JobOptions, JobPriority, Scheduler, SchedulerLike, SchedulerOptions } from "./util/threads/scheduler";
 
 // Types for drivers with `api: "0.1"`.
 export { Api01, TradeResult, TransactionConfig } from "./compat/types01";

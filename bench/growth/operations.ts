@@ -1,6 +1,6 @@
 import { patched } from "../../src/data/applyPatch";
-import type * as Patches from "../../src/data/patch";
-import type * as Scanners from "../../src/dropIn/scanner";
+import type * as Patches from "../../src/data/diff/patch";
+import type * as Scanners from "../../src/dropIn/scans/scanner";
 import { sameData } from "../../src/util/sameData";
 import { collectGarbage, collectSince } from "../../kit/cloud/garbage";
 import { Data, listOf, Pet, petsOf, petsWithBuffers, Trial, verify } from "./trial";
@@ -36,7 +36,7 @@ function driverShutdown(trial: Trial, players: number): number {
 
 function scan(trial: Trial, pets: number): number {
 	const [profile] = trial.dropInProfiles(1, petsOf(pets));
-	const { scannerOf } = trial.build("dropIn", "scanner") as typeof Scanners;
+	const { scannerOf } = trial.build("dropIn", "scans", "scanner") as typeof Scanners;
 	const scanner = scannerOf(trial.server.platform);
 	const firstPass = scanner.nextPass();
 	for (const index of $range(1, REPEATS)) {
@@ -161,7 +161,7 @@ function joinWithMessages(trial: Trial, messages: number): number {
 
 function patchAfter(change: (pets: ReadonlyArray<Pet>) => Array<Pet>): Operation["play"] {
 	return (trial, pets) => {
-		const { patchOf } = trial.build("data", "patch") as typeof Patches;
+		const { patchOf } = trial.build("data", "diff", "patch") as typeof Patches;
 		const before = petsOf(pets);
 		const after = change(before);
 		const patch = trial.time(() => patchOf(after, [before]));

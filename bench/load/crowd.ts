@@ -1,8 +1,8 @@
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { health } from "../../src";
-import { runAll } from "../../src/util/parallel";
-import { warningSignalOf } from "../../src/util/warnings";
+import { runAll } from "../../src/util/threads/parallel";
+import { warningSignalOf } from "../../src/util/diagnostics/warnings";
 import { writeRate } from "../writeRate";
 import { MarketStore, openMarket, Payment } from "./marketStores";
 import { CrowdCase, CrowdResult } from "./plan";

@@ -1,5 +1,5 @@
 import { World } from "../../kit/cloud/world";
-import { warningSignalOf } from "../../src/util/warnings";
+import { warningSignalOf } from "../../src/util/diagnostics/warnings";
 import { fill } from "./crowd";
 import { openMarket } from "./marketStores";
 import { WaitCase, WaitResult } from "./plan";

@@ -1,7 +1,7 @@
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { health } from "../../src";
-import { TAILS_NAME } from "../../src/tails/generation";
+import { TAILS_NAME } from "../../src/wal/generation";
 import { fillMemory } from "../strain";
 import { writeRate } from "../writeRate";
 import { PetGame } from "./petGame";

@@ -1,8 +1,8 @@
 import { simulate } from "../../kit/cloud/simulate";
 import { World } from "../../kit/cloud/world";
-import { LastLook } from "../../src/dropIn/lastLook";
+import { LastLook } from "../../src/dropIn/scans/lastLook";
 import { create } from "../../src/dropIn/profileStore";
-import { scannerOf } from "../../src/dropIn/scanner";
+import { scannerOf } from "../../src/dropIn/scans/scanner";
 import { workloads } from "../../scenarios/cases/workloads";
 import { CpuClock, median } from "../cpu";
 import { CostlyTrades } from "./cancels";

@@ -1,6 +1,6 @@
 import { unpackStored } from "../../kit/cloud/datastore/json-copy";
 import { decodeJson } from "../../kit/cloud/json";
-import { isGeneration, TAILS_NAME } from "../../src/tails/generation";
+import { isGeneration, TAILS_NAME } from "../../src/wal/generation";
 import { Crowd } from "../../scenarios/cases/crowd";
 import { Host } from "../../scenarios/cases/host";
 

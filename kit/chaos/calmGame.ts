@@ -1,7 +1,7 @@
 import { addColonHints } from "../cloud/colonHints";
 import { World } from "../cloud/world";
 import { Calm, DataSource, Purchase, StoredData } from "./chaos";
-import { isKept } from "./kept";
+import { isInternal } from "./internalNames";
 import { dataIn, show, textOf } from "./stored";
 import { Users } from "./users";
 
@@ -21,7 +21,7 @@ export class CalmGame implements Calm {
 		const store = this.world.store(name);
 		const found = new Array<StoredData<unknown>>();
 		for (const key of store.keys()) {
-			if (isKept(name, key)) continue;
+			if (isInternal(name, key)) continue;
 			const data = typeIs(source, "string") ? dataIn(store.get(key)) : peekAt(source, key);
 			if (data !== undefined) found.push({ key, data });
 		}

@@ -1,5 +1,5 @@
 import { Trace } from "../cloud/trace";
-import { isKept } from "./kept";
+import { isInternal } from "./internalNames";
 import { User } from "./users";
 
 /**
@@ -21,7 +21,7 @@ export function dataUseOf({ calls }: Trace, users: ReadonlyArray<User>): DataUse
 	let use: DataUse = "none";
 	for (const { service, store = "", key = "", outcome, wrote } of calls) {
 		const isOfStore = service === "DataStore" || service === "MemoryStore";
-		if (!isOfStore || outcome === "failed" || outcome === "pending" || isKept(store, key)) continue;
+		if (!isOfStore || outcome === "failed" || outcome === "pending" || isInternal(store, key)) continue;
 		for (const user of users) if (isUsersKey(user, key) || (wrote && isUsersStore(user, store))) named.add(user);
 		// One match may be chance, as with `Season_1`.
 		if (named.size() >= math.clamp(users.size(), 1, 2)) return "loads";

@@ -1,7 +1,7 @@
 import { World } from "../cloud/world";
 import { Chaos } from "./chaos";
 import { GameServer } from "./gameServers";
-import { gainsOf, Gifts, Half, Mover } from "./gifts";
+import { gainsOf, Transfers, Half, Mover } from "./transfers";
 import { Change, History } from "./history";
 import { Seat, User, Users } from "./users";
 
@@ -39,7 +39,7 @@ export class DataWatch {
 	private hasYielded = false;
 	private readonly stays = new Array<Stay>();
 	private readonly lastHistories = new Map<User, History>();
-	private readonly gifts = new Gifts<History>();
+	private readonly gifts = new Transfers<History>();
 	/** Each server's `chaos` module, or false while it loads. */
 	private readonly modules = new Map<GameServer, Chaos | false>();
 

@@ -1,7 +1,7 @@
 import { Server } from "../cloud/server";
 import { TraceCall } from "../cloud/trace";
 import { World } from "../cloud/world";
-import { isKept, isOfCommit, PRESENCE, TAILS } from "./kept";
+import { isInternal, isOfCommit, PRESENCE, TAILS } from "./internalNames";
 
 /** A log write that failed this soon before a server ended may not have been retried. */
 const RECENT_SECONDS = 7;
@@ -32,7 +32,7 @@ function exceptionOf(world: World, server: Server): string | undefined {
 	const own = calls.filter(
 		({ store, key, op }) => (store === PRESENCE || store === TAILS) && key === jobId && op !== "RemoveAsync",
 	);
-	const hasLoaded = stored.some(({ store = "", key, wrote }) => wrote && !isKept(store, key));
+	const hasLoaded = stored.some(({ store = "", key, wrote }) => wrote && !isInternal(store, key));
 	if (own.isEmpty() || !hasLoaded) return undefined;
 	if (wasSilent(own, server, world.now()))
 		return `server ${name} had no heartbeat for over ${SILENT_SECONDS} s, so it counted as crashed`;

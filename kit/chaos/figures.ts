@@ -1,7 +1,7 @@
 import { Server } from "../cloud/server";
 import { World } from "../cloud/world";
 import { Felt } from "./dataWatch";
-import { Deeds } from "./deeds";
+import { CommitCounter } from "./commitCounter";
 import { Scene } from "./scene";
 
 /** The statistics of one game. */
@@ -23,7 +23,7 @@ export function closingAt({ trace }: World, { name }: Server): number | undefine
 	return trace.events.find(({ server, text }) => server === name && text.sub(1, 8) === "shutdown")?.at;
 }
 
-export function figuresOf({ world, chaos, users, performed, watch }: Scene, deeds: Deeds): Figures {
+export function figuresOf({ world, chaos, users, performed, watch }: Scene, deeds: CommitCounter): Figures {
 	const actions = new Array<Figures["actions"][number]>();
 	for (const [name] of pairs(chaos.actions)) actions.push({ name, count: performed.get(name) ?? 0 });
 	const kicked = users.visits.filter(({ seat: { on, player, leftAt = math.huge } }) => {

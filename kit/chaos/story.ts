@@ -2,7 +2,7 @@ import { Moment } from "../api/host";
 import { StoredVersion } from "../cloud/datastore/key-history";
 import { KickNote } from "../cloud/players";
 import { World } from "../cloud/world";
-import { isKept } from "./kept";
+import { isInternal } from "./internalNames";
 import { changesOf, dataIn, isRecord } from "./stored";
 
 interface StoredLine extends Moment {
@@ -45,7 +45,7 @@ export class Story {
 	}
 
 	public tellStored(store: string, key: string, version: StoredVersion): void {
-		if (!isKept(store, key)) this.stored.push({ ...this.stamp(), place: `${store}/${key}`, version });
+		if (!isInternal(store, key)) this.stored.push({ ...this.stamp(), place: `${store}/${key}`, version });
 	}
 
 	/** Logs a join, a leave or a server's end, unless `isCalm`. */

@@ -1,8 +1,8 @@
-export { decodeJson } from "../../desk/encoding/decode";
-export { encodeJson } from "../../desk/encoding/encode";
+export { decodeJson } from "../../admin/encoding/decode";
+export { encodeJson } from "../../admin/encoding/encode";
 
-import { decodeJson } from "../../desk/encoding/decode";
-import { encodeJson } from "../../desk/encoding/encode";
+import { decodeJson } from "../../admin/encoding/decode";
+import { encodeJson } from "../../admin/encoding/encode";
 
 /** The JSON text of a value, or undefined where it has none. */
 export function tryEncodeJson(value: unknown): string | undefined {

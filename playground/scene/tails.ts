@@ -16,7 +16,7 @@ export interface TailsView {
 /** As the package has it. */
 type Patch = string | number | boolean | ReadonlyArray<unknown> | { readonly [name: string]: Patch };
 
-/** As src/tails/generation.ts has it. */
+/** As src/wal/generation.ts has it. */
 interface Generation {
 	readonly G?: number;
 	readonly A?: number;

@@ -1,6 +1,6 @@
 import { DriverOptions } from "../../src/driver/options";
 import { Profile } from "../../src/session/profile";
-import { MetricHandler } from "../../src/util/metrics";
+import { MetricHandler } from "../../src/util/diagnostics/metrics";
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { Bag, levelUp } from "./bag";

@@ -1,6 +1,6 @@
 import { topicOf } from "../../src/handoff/wire";
 import { PRESENCE_MAP } from "../../src/handoff/presence";
-import { TAILS_NAME } from "../../src/tails/generation";
+import { TAILS_NAME } from "../../src/wal/generation";
 import { unpackStored } from "../../kit/cloud/datastore/json-copy";
 import { encodeJson } from "../../kit/cloud/json";
 import { TraceCall, TraceEvent } from "../../kit/cloud/trace";

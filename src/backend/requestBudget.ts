@@ -1,5 +1,5 @@
 import { Platform } from "../platform/platform";
-import { gameCallsOf } from "../util/gameCalls";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { perPlatform } from "../util/perPlatform";
 import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
 import { BulkLine } from "./bulkLine";

@@ -3,18 +3,18 @@ import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
 import { MAY_TAKE_EFFECT } from "../util/causes";
 import { errorText } from "../util/errorText";
-import { healthMonitorOf } from "../util/healthMonitor";
-import { isBroken, reportBug } from "../util/invariant";
-import { Operation, retried } from "../util/operation";
-import { inOwnThread } from "../util/ownThread";
+import { healthMonitorOf } from "../util/diagnostics/healthMonitor";
+import { isBroken, reportBug } from "../util/diagnostics/invariant";
+import { Operation, retried } from "../util/threads/operation";
+import { inOwnThread } from "../util/threads/ownThread";
 import { Pace } from "../util/pace";
 import { perPlatform } from "../util/perPlatform";
-import { quickFor } from "../util/retry";
-import { answerWithin } from "../util/timeLimit";
+import { quickFor } from "../util/threads/retry";
+import { answerWithin } from "../util/threads/timeLimit";
 import { Waiter } from "../util/waiter";
 import { Answer, Backend, BackendTraits, ReadRecord, Transform } from "./backend";
 import { CLOCK_KEY, clockKeyOf, DEFAULT_SCOPE } from "./limits";
-import { ReadShare } from "./readShare";
+import { ReadLimiter } from "./readLimiter";
 import { RequestBudget, requestBudgetOf } from "./requestBudget";
 import { timeoutOf, Tries, Waiting } from "./timeouts";
 import { traitsOf } from "./traits";
@@ -42,7 +42,7 @@ export class Store {
 	public onWrite?: (key: string, isAnswered: boolean) => void;
 	/** The server's budget, if the backend draws on it. */
 	public readonly budget?: RequestBudget;
-	private readonly reads?: ReadShare;
+	private readonly reads?: ReadLimiter;
 	/** The update in flight for each key. */
 	private readonly sending = new Map<string, { readonly at: number; ended?: Waiter<true> }>();
 
@@ -63,7 +63,7 @@ export class Store {
 		this.pace = this.traits.isDataStore ? dataStorePaceOf(platform) : new Pace();
 		if (!this.traits.isDataStore) return;
 		this.budget = requestBudgetOf(platform);
-		this.reads = new ReadShare(platform);
+		this.reads = new ReadLimiter(platform);
 	}
 
 	/**

@@ -1,8 +1,8 @@
-import { BatonError, signed } from "../errors";
+import { BatonError, withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { perPlatform } from "../util/perPlatform";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import { Backend, RecordVersion } from "./backend";
 import { BackendContext } from "./factory";
 import { CLOCK_KEY } from "./limits";
@@ -46,7 +46,7 @@ export function studioFallback(primary: Backend, memory: Backend, { platform }: 
 			reached.isThere = false;
 			const what =
 				"Studio cannot reach DataStores, so all data is kept in memory and discarded when you press Stop";
-			logWarning(platform, "studio_in_memory", signed(`${what}: ${problem.message}`));
+			logWarning(platform, "studio_in_memory", withPrefix(`${what}: ${problem.message}`));
 		}
 		return call(memory);
 	}

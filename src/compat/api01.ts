@@ -1,17 +1,17 @@
-import { forPair } from "../session/editing";
+import { forPair } from "../session/edits/editing";
 import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverOptions } from "../driver/options";
 import { SESSION_END_MESSAGES, SessionEndReason } from "../driver/sessionEnd";
 import { BatonError, ErrorDetails, ErrorType } from "../errors";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { Err, err, ok, Result } from "../result";
-import { CommitSide } from "../session/commitSide";
+import { SessionCommits } from "../session/sessionCommits";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { TransactionOutcome } from "../transaction/options";
 import { trade, TradeOptions } from "../transaction/trade";
 import { tradeError } from "../transaction/txErrors";
-import { standingFor } from "../util/gameLine";
+import { attributeTo } from "../util/gameLine";
 import { forward } from "./forward";
 import { ErrorType01, TradeResult } from "./types01";
 
@@ -130,7 +130,7 @@ export function trade01<T extends object>(
 		const owners = [a, b].map((profile) => OpenProfile.ownerOf(profile));
 		return forPair(mutate, owners, first.context.store.platform)(dataA, dataB);
 	};
-	const result = forward(trade<T>, a, b, typeIs(mutate, "function") ? standingFor(mutate, watched) : mutate, named);
+	const result = forward(trade<T>, a, b, typeIs(mutate, "function") ? attributeTo(mutate, watched) : mutate, named);
 	if (!result.success) return tradeError01(result.error, first, hasRun);
 	if (result.value === "cancelled") return ok({ outcome: "cancelled" });
 	const { id } = named;
@@ -150,7 +150,7 @@ export function trade01<T extends object>(
 	return ok({ outcome: "committed", id, unsettled: unsettled.map(({ key }) => key) });
 }
 
-function tradeError01<T extends object>(problem: BatonError, first: CommitSide<T>, hasRun: boolean): Err {
+function tradeError01<T extends object>(problem: BatonError, first: SessionCommits<T>, hasRun: boolean): Err {
 	const { cause } = problem;
 	const details = { store: first.context.store.name, key: first.key, cause };
 	if (problem.type === "undecided") {

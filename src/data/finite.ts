@@ -1,4 +1,4 @@
-import { stepTo } from "./check/unstorable";
+import { pathSegment } from "./check/unstorable";
 
 /** What infinity becomes. It is more than any price, and stays finite when a game adds to it. */
 const LARGEST = 1e308;
@@ -24,11 +24,11 @@ export function withFiniteNumbers(
 		const fallback = typeIs(defaults, "table") ? (defaults as Map<unknown, unknown>).get(key) : undefined;
 		let better = own;
 		if (typeIs(own, "table")) {
-			better = withFiniteNumbers(own, fallback, notes, path + stepTo(key), done);
+			better = withFiniteNumbers(own, fallback, notes, path + pathSegment(key), done);
 		} else if (typeIs(own, "number") && (own !== own || math.abs(own) === math.huge)) {
 			const isNaN = own !== own;
 			better = !isNaN ? math.sign(own) * LARGEST : typeIs(fallback, "number") ? fallback : 0;
-			notes.push(`${path}${stepTo(key)} is ${better} instead of ${isNaN ? "NaN" : own}`);
+			notes.push(`${path}${pathSegment(key)} is ${better} instead of ${isNaN ? "NaN" : own}`);
 		}
 		if (better === own) continue;
 		finite ??= table.clone(data as Map<unknown, unknown>);

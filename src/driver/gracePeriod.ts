@@ -1,5 +1,5 @@
 import { Platform } from "../platform/platform";
-import { gameCallsOf } from "../util/gameCalls";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { SHUTDOWN } from "../util/timing";
 
 /** Stop waiting for players once none has left for this long, since a shutdown may never fire `PlayerRemoving`. */

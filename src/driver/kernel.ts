@@ -1,5 +1,5 @@
 import { checkColon } from "../util/callStyle";
-import { Scheduler, SchedulerLike } from "../util/scheduler";
+import { Scheduler, SchedulerLike } from "../util/threads/scheduler";
 import { Platform } from "../platform/platform";
 import { Signal } from "../util/signal";
 

@@ -1,11 +1,11 @@
 import { Keeper } from "../message/keeper";
-import { Messenger, Reach } from "../message/messenger";
+import { Messenger, MessengerContext } from "../message/messenger";
 import { UserLike } from "../platform/user";
 import { StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
 import { Result } from "../result";
-import { Acquirer } from "../session/acquirer";
-import { earlierChangesOf } from "../session/earlierChanges";
+import { Acquirer } from "../session/loads/acquirer";
+import { earlierChangesOf } from "../session/commits/earlierChanges";
 import { KeySlots } from "../session/keySlots";
 import { Session } from "../session/session";
 import { Keys } from "./keys";
@@ -21,7 +21,7 @@ export interface MessageParts<T extends object> {
 }
 
 /** Delivers messages from any server to a driver's open profiles. */
-export class MessageLink<T extends object> implements Reach {
+export class MessageLink<T extends object> implements MessengerContext {
 	public readonly messenger: Messenger<T>;
 
 	public constructor(private readonly parts: MessageParts<T>) {

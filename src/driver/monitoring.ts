@@ -1,10 +1,10 @@
 import { Platform } from "../platform/platform";
 import { robloxPlatform } from "../platform/roblox";
 import { checkColon, checkDot } from "../util/callStyle";
-import { healthMonitorOf, unprotectedSeconds } from "../util/healthMonitor";
-import { metricSignalOf } from "../util/metrics";
+import { healthMonitorOf, unprotectedSeconds } from "../util/diagnostics/healthMonitor";
+import { metricSignalOf } from "../util/diagnostics/metrics";
 import { Signal, BatonConnection, BatonSignal } from "../util/signal";
-import { BatonWarning, warningSignalOf } from "../util/warnings";
+import { BatonWarning, warningSignalOf } from "../util/diagnostics/warnings";
 
 /**
  * The state of a Roblox service. It is `"failing"` if Baton's last two requests, or last two writes, failed or timed

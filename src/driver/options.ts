@@ -1,16 +1,16 @@
 import { BackendFactory } from "../backend/factory";
 import { Handoff } from "../handoff/handoff";
 import { Platform } from "../platform/platform";
-import { formatOf, ImportLegacy } from "../legacy/importLegacy";
+import { formatOf, ImportLegacy } from "../importers/importLegacy";
 import { checkName } from "../backend/limits";
 import { Codec, SHARED_CODEC } from "../record/payload";
 import { MARKER_STORE } from "../recovery/markerStore";
-import { Migration } from "../data/migrations";
-import { Draft } from "../session/editing";
-import { isLogStore } from "../tails/logStore";
-import { MetricHandler } from "../util/metrics";
+import { Migration } from "../record/migrations";
+import { Draft } from "../session/edits/editing";
+import { isLogStore } from "../wal/logStore";
+import { MetricHandler } from "../util/diagnostics/metrics";
 import { checkOptions, isA, mustBe, oneOf, positiveInteger, Rule, Rules, seconds } from "../util/options";
-import { DEFAULT_RETRY, Retry } from "../util/retry";
+import { DEFAULT_RETRY, Retry } from "../util/threads/retry";
 import { DEFAULTS } from "../util/timing";
 import { SessionEndHandler } from "./sessionEnd";
 

@@ -1,5 +1,5 @@
 import { Store } from "../backend/store";
-import { warnOnce } from "../util/warnings";
+import { warnOnce } from "../util/diagnostics/warnings";
 
 /** The prefix of the attributes that count how many copies of Baton have a profile open. */
 const PREFIX = "BatonOpen_";

@@ -2,8 +2,8 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { KeyMemory } from "../recovery/request";
 import { readShape, readThrough } from "../recovery/reading";
 import { ok, Result } from "../result";
-import { ONE_TRY } from "../util/retry";
-import { withinSeconds } from "../util/timeLimit";
+import { ONE_TRY } from "../util/threads/retry";
+import { withinSeconds } from "../util/threads/timeLimit";
 import { HANDOFF } from "../util/timing";
 import { DriverParts } from "./driverParts";
 
@@ -25,7 +25,7 @@ export function peek<T extends object>(
 }
 
 /** Asks the lock's holder to save the record. Yields until it has, or until a timeout. */
-export function haveSaved<T extends object>({ context, opener, messages }: DriverParts<T>, key: string): void {
+export function askHolderToSave<T extends object>({ context, opener, messages }: DriverParts<T>, key: string): void {
 	const { store, jobId } = context;
 	const open = opener.active(key);
 	if (open !== undefined) {

@@ -1,4 +1,4 @@
-import { BatonError, signed } from "../errors";
+import { BatonError, withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { reasonOf } from "../util/causes";
@@ -8,9 +8,9 @@ import { isStranded } from "../session/adoption";
 import { Profile } from "../session/profile";
 import { releasedProfile } from "../session/profileErrors";
 import { isInUse, Session } from "../session/session";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import { DriverParts } from "./driverParts";
-import { isHere } from "./isHere";
+import { isInServer } from "./isInServer";
 import { Kernel } from "./kernel";
 import { Observers } from "./observers";
 import { loadFailedMessage, SESSION_END_MESSAGES, SessionEndReason } from "./sessionEnd";
@@ -84,7 +84,7 @@ export class PlayerSessions<T extends object> {
 		const stay = this.stays.get(player) ?? this.begin(player);
 		if (stay === undefined) {
 			const { isClosing } = this.parts.context;
-			return err(isClosing && isHere(player) ? this.closedError(player) : this.leftError(player));
+			return err(isClosing && isInServer(player) ? this.closedError(player) : this.leftError(player));
 		}
 		const loaded = stay.loaded.wait()!;
 		if (!loaded.success) return loaded;
@@ -125,7 +125,7 @@ export class PlayerSessions<T extends object> {
 			logWarning(
 				this.platform,
 				"reacquire_failed",
-				signed(
+				withPrefix(
 					`the session of ${stay.player.Name} ends, because the released profile could not ` +
 						`be opened again. The player can rejoin. Cause: ${reasonOf(failure)}`,
 				),
@@ -168,7 +168,7 @@ export class PlayerSessions<T extends object> {
 	}
 
 	private begin(player: Player, announced = false): Stay<T> | undefined {
-		if (this.parts.context.isClosing || this.departed.has(player) || !isHere(player)) return undefined;
+		if (this.parts.context.isClosing || this.departed.has(player) || !isInServer(player)) return undefined;
 		// If the user left and rejoined in one frame, process the deferred leave first.
 		const leaver = this.byUser.get(player.UserId);
 		if (leaver !== undefined && this.departed.has(leaver.player))

@@ -12,7 +12,7 @@ const LATE_SECONDS = 60;
  * Prepares the driver for every restart that Roblox announces. Then little is left to write when the server closes, and
  * its players can go on at once on the server that replaces this one. Does not yield.
  */
-export function heedRestarts<T extends object>(
+export function prepareForRestarts<T extends object>(
 	context: { readonly store: Store; isRestarting: boolean },
 	slots: KeySlots<T>,
 ): void {

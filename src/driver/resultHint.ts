@@ -1,6 +1,6 @@
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
-import { warnOnce } from "../util/warnings";
+import { warnOnce } from "../util/diagnostics/warnings";
 
 const PROFILE_METHODS = new Set<unknown>(["edit", "update", "increment", "set", "save", "release"]);
 

@@ -1,6 +1,6 @@
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
-import { runAll } from "../util/parallel";
+import { runAll } from "../util/threads/parallel";
 import { DriverParts } from "./driverParts";
 
 /** Saves all changed profiles in parallel, and returns their number. Yields. */

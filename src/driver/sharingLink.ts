@@ -1,14 +1,14 @@
 import { Store } from "../backend/store";
-import { signed } from "../errors";
+import { withPrefix } from "../errors";
 import { MessageDriver, Subscription } from "../handoff/messageDriver";
 import { KeySlots, Slot } from "../session/keySlots";
 import { Session } from "../session/session";
-import { ForeignContext } from "../sharing/foreignWait";
-import { CLOSED, SessionMessage, sessionTopic, SharedRecord, SharingTimes, TIMES } from "../sharing/format";
-import { sharedBackend } from "../sharing/sharedBackend";
+import { ForeignContext } from "../shareWith/foreignWait";
+import { CLOSED, SessionMessage, sessionTopic, SharedRecord, SharingTimes, TIMES } from "../shareWith/format";
+import { sharedBackend } from "../shareWith/sharedBackend";
 import { reasonOf } from "../util/causes";
 import { Signal } from "../util/signal";
-import { logWarning, warnOnce } from "../util/warnings";
+import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 
 /** The interval for polling whether a transaction is decided. */
 const REOPEN_SECONDS = 1;
@@ -159,7 +159,7 @@ export class SharingLink<T extends object> {
 			logWarning(
 				this.raw.platform,
 				"messaging_failing",
-				signed(`${what}. Cause: ${reasonOf(subscribed.error)}`),
+				withPrefix(`${what}. Cause: ${reasonOf(subscribed.error)}`),
 				{
 					store: this.raw.name,
 					key: slot.key,

@@ -1,11 +1,11 @@
 import { DeepReadonly } from "../data/deepReadonly";
 import { withDelivered } from "../record/inbox/inbox";
-import { compareMigrations } from "../data/migrations";
+import { compareMigrations } from "../record/migrations";
 import { foreignFormat } from "../record/recordErrors";
 import { StoredRecord } from "../record/types";
 import { RecordContext } from "../recovery/context";
 import { restore } from "../repair/restore";
-import { nothingThen, Snapshot, snapshotAt } from "../repair/snapshot";
+import { noDataAt, Snapshot, snapshotAt } from "../repair/snapshot";
 import { err, ok, Result } from "../result";
 import { Session } from "../session/session";
 import { DriverParts } from "./driverParts";
@@ -76,7 +76,7 @@ export function restoreAt<T extends object>(
 	const old = loadedAt(context, key, unixSeconds, abandons);
 	if (!old.success) return old;
 	const snapshot = old.value;
-	if (snapshot === undefined) return err(nothingThen(context.store.name, key, unixSeconds));
+	if (snapshot === undefined) return err(noDataAt(context.store.name, key, unixSeconds));
 	const open = opener.active(key);
 	if (waitsForLock && open?.profile.player !== undefined) {
 		endSession(open);

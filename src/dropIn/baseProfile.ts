@@ -1,8 +1,8 @@
-import { checkColon, gameDataIn, logWarning, withTemplate, withWholeLists } from "../frontEnd";
+import { checkColon, gameDataIn, logWarning, withTemplate, withWholeLists } from "./core";
 import { copyOf } from "./copy";
 import { fieldsOf } from "./fields";
 import { ProfileHost } from "./profileHost";
-import { Stored } from "./rawStore";
+import { RecordWithInfo } from "./rawStore";
 import { StoreContext } from "./stores";
 
 type Table = Map<unknown, unknown>;
@@ -29,7 +29,7 @@ export function readView(
 	{ records, template, driver }: StoreContext,
 	key: string,
 	version?: string,
-): Stored | undefined {
+): RecordWithInfo | undefined {
 	const stored = records.read(key, version);
 	if (stored === undefined) return undefined;
 	const record = withTemplate(
@@ -62,7 +62,7 @@ export abstract class BaseProfile<T extends object, M, H extends ProfileHost> {
 
 	public constructor(
 		protected readonly _baton: H,
-		{ record, info }: Stored,
+		{ record, info }: RecordWithInfo,
 	) {
 		const { UserIds, RobloxMetaData } = fieldsOf(record);
 		this.Key = _baton.key;

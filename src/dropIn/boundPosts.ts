@@ -23,7 +23,7 @@ import {
 	withoutPost,
 	withPost,
 	withTemplate,
-} from "../frontEnd";
+} from "./core";
 import { Records } from "./records";
 import { StoreDriver } from "./storeDriver";
 

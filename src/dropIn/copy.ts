@@ -1,4 +1,4 @@
-import { draftOf } from "../frontEnd";
+import { draftOf } from "./core";
 
 /** Returns a writable deep copy, including buffers. */
 export function copyOf<T>(value: T): T {

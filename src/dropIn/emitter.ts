@@ -1,4 +1,4 @@
-import { checkColon, Platform, Waiter } from "../frontEnd";
+import { checkColon, Platform, Waiter } from "./core";
 
 /** A signal of `ProfileStore` or `ProfileService`. Each listener runs in its own thread, newest first. */
 export interface ProfileSignal<T extends Array<unknown>> {

@@ -1,8 +1,8 @@
-import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "../frontEnd";
+import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "./core";
 import { copyOf } from "./copy";
 import { normalize } from "./normalize";
-import { Report } from "./report";
-import { SizeGuard } from "./sizeGuard";
+import { ReportUnstorable } from "./report";
+import { SizeGuard } from "./scans/sizeGuard";
 
 /** Roblox rejects a write with more user ids or metadata than this. */
 const MAX_USER_IDS = 4;
@@ -33,7 +33,7 @@ export function changedFields(
 	live: Carried,
 	last: Carried,
 	platform: Platform,
-	report: Report,
+	report: ReportUnstorable,
 	tagGuard?: SizeGuard,
 ): Carried | undefined {
 	let changed: Carried | undefined;

@@ -1,10 +1,10 @@
 // Everything that escrows use from the drop-ins. Every game loads this file, so it imports only types.
 import { ProfileHost } from "./profileHost";
-import { Session } from "./session";
+import { ScannedSession } from "./scannedSession";
 import { StoreDriver } from "./storeDriver";
 import { StoreContext } from "./stores";
 
-export type DropInSession = Session;
+export type DropInSession = ScannedSession;
 export type DropInDriver = StoreDriver;
 
 function hiddenIn<H>(value: unknown): Partial<H> | undefined {
@@ -21,7 +21,7 @@ export function driverOf(store: unknown): StoreDriver | undefined {
  * Returns the session behind a drop-in profile of this driver, even if it has ended. Returns undefined for a read-only
  * view or any other value.
  */
-export function sessionOf(driver: StoreDriver, profile: unknown): Session | undefined {
+export function sessionOf(driver: StoreDriver, profile: unknown): ScannedSession | undefined {
 	const host = hiddenIn<ProfileHost>(profile);
 	return host?.context?.driver === driver ? host.session : undefined;
 }

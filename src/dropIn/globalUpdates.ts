@@ -1,8 +1,8 @@
-import { checkColon, GlobalUpdates, Platform } from "../frontEnd";
+import { checkColon, GlobalUpdates, Platform } from "./core";
 import { Emitter } from "./emitter";
 import { copyOf } from "./copy";
 import { GlobalUpdateData, ListedUpdate, ServiceConnection, ServiceGlobalUpdates } from "./serviceTypes";
-import { Session } from "./session";
+import { ScannedSession } from "./scannedSession";
 
 type Entry = [id: number, version: number, isLocked: boolean, data: GlobalUpdateData];
 type Listener = (id: number, data: GlobalUpdateData) => void;
@@ -24,7 +24,7 @@ export class Updates implements ServiceGlobalUpdates {
 	public constructor(
 		platform: Platform,
 		[lastId, entries]: GlobalUpdates,
-		private readonly owner: Session | "view" | "sender",
+		private readonly owner: ScannedSession | "view" | "sender",
 	) {
 		this.lastId = lastId;
 		this.entries = copyOf(entries) as Array<Entry>;

@@ -1,5 +1,5 @@
 import {
-	Changes,
+	ConditionVariable,
 	CLOCK_KEY,
 	dataStoreLogUsersOf,
 	isLogStore,
@@ -13,10 +13,10 @@ import {
 	TIMES,
 	WarningCode,
 	warnOnce,
-} from "../frontEnd";
+} from "./core";
 import { Emitter } from "./emitter";
-import { EFFECTS, Report } from "./report";
-import { scannerOf } from "./scanner";
+import { EFFECTS, ReportUnstorable } from "./report";
+import { scannerOf } from "./scans/scanner";
 import { DataStoreState, ProfileConstant } from "./storeTypes";
 
 /**
@@ -41,7 +41,7 @@ export class Library {
 	public access: DataStoreState = "NotReady";
 	public isCritical = false;
 	public isClosing = false;
-	public readonly changes: Changes;
+	public readonly changes: ConditionVariable;
 	private reports = 0;
 	private writes = 0;
 	/** The times of the recent failed requests, oldest first. */
@@ -71,7 +71,7 @@ export class Library {
 		this.onOverwrite = new Emitter(platform);
 		this.onCriticalToggle = new Emitter(platform);
 		this.onChanged = new Signal(platform.task);
-		this.changes = new Changes(platform);
+		this.changes = new ConditionVariable(platform);
 		onServerClosing(platform, () => {
 			this.isClosing = true;
 			scannerOf(platform).close();
@@ -151,7 +151,7 @@ export class Library {
 	 * Returns a function that reports values that Roblox cannot store unchanged. It warns once per store, path and
 	 * problem. For a value that would have failed the whole save, it also fires `OnError` for this key.
 	 */
-	public reporter(store: string, key: string): Report {
+	public reporter(store: string, key: string): ReportUnstorable {
 		const errors = new Set<string>();
 		return (path, problem, effect, which) => {
 			const topic = `${store} ${path} ${problem}`;

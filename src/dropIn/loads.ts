@@ -1,7 +1,7 @@
 import {
 	BatonError,
 	ErrorType,
-	FrontSession,
+	SessionAdapter,
 	hasCommit,
 	holderOf,
 	jsonBytes,
@@ -14,11 +14,11 @@ import {
 	WINDOW_SECONDS,
 	withFields,
 	withoutSession,
-} from "../frontEnd";
+} from "./core";
 import { storedCopy } from "./normalize";
-import { Session, SessionHost } from "./session";
+import { ScannedSession, SessionHost } from "./scannedSession";
 import { LOCK_WAIT_SECONDS, StoreDriver } from "./storeDriver";
-import { Watch } from "./watches";
+import { KeyWatch } from "./keyWatches";
 
 /** The errors that a retry may fix. */
 const PASSING = new Set<ErrorType>(["roblox", "already_loaded", "unresolved_transaction", "recovery_failed"]);
@@ -33,17 +33,17 @@ const LOCK_SECONDS = 60;
  */
 const QUOTA_SECONDS = 2 * WINDOW_SECONDS;
 
-export type Takeover = "ForceLoad" | "Steal";
+export type TakeoverMode = "ForceLoad" | "Steal";
 
 export interface LoadRequest<P extends SessionHost = SessionHost> {
 	readonly template: object;
 	/** What to do if another server holds the lock. The function may yield and throw. */
-	readonly onLocked: Takeover | ((holder: SessionTag) => Takeover | "Repeat" | "Cancel");
+	readonly onLocked: TakeoverMode | ((holder: SessionTag) => TakeoverMode | "Repeat" | "Cancel");
 	/**
 	 * The game's `Cancel` function, which returns true to give up. If it is set, the load has no timeout. May throw.
 	 */
 	readonly cancel?: () => boolean;
-	readonly makeHost: (session: Session) => P;
+	readonly makeHost: (session: ScannedSession) => P;
 }
 
 /** One call of `StartSessionAsync` or `LoadProfileAsync` that is waiting for its key. */
@@ -207,12 +207,12 @@ export class Loads {
 		caller.onLocked = "ForceLoad";
 	}
 
-	private begin(key: string, core: FrontSession, watch: Watch): void {
+	private begin(key: string, core: SessionAdapter, watch: KeyWatch): void {
 		const { driver } = this;
 		const { library, sessions } = driver;
 		const caller = this.callers.get(key)!;
 		this.callers.delete(key);
-		const session: Session = new Session({
+		const session: ScannedSession = new ScannedSession({
 			library,
 			core,
 			store: driver.id.name,

@@ -1,9 +1,9 @@
-import { KeyInfo, Platform, Store, TransformReturn } from "../frontEnd";
+import { KeyInfo, Platform, Store, TransformReturn } from "./core";
 import { copyOf } from "./copy";
 
 /** The `DataStore` methods that sessions use. */
 export type KeyValueStore = Pick<Store, "GetAsync" | "UpdateAsync" | "RemoveAsync">;
-export type Found = LuaTuple<[value: unknown, info: KeyInfo | undefined]>;
+export type MockEntry = LuaTuple<[value: unknown, info: KeyInfo | undefined]>;
 export type RawTransform = (value: unknown, info: KeyInfo | undefined) => TransformReturn;
 
 /**
@@ -16,13 +16,13 @@ export class MockStore implements KeyValueStore {
 
 	public constructor(private readonly platform: Platform) {}
 
-	public GetAsync(key: string): Found {
+	public GetAsync(key: string): MockEntry {
 		this.platform.task.wait();
 		const entry = this.entries.get(key);
 		return $tuple(copyOf(entry?.value), entry?.info);
 	}
 
-	public UpdateAsync(key: string, transform: RawTransform): Found {
+	public UpdateAsync(key: string, transform: RawTransform): MockEntry {
 		const [stored, before] = this.GetAsync(key);
 		const [value, userIds = [], metadata = {}] = transform(stored, before);
 		if (value === undefined) return $tuple(undefined, undefined);
@@ -43,7 +43,7 @@ export class MockStore implements KeyValueStore {
 		return $tuple(copyOf(value), info);
 	}
 
-	public RemoveAsync(key: string): Found {
+	public RemoveAsync(key: string): MockEntry {
 		const [value, info] = this.GetAsync(key);
 		this.entries.delete(key);
 		return $tuple(value, info);

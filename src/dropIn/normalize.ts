@@ -7,13 +7,13 @@ import {
 	isUtf8,
 	MAX_DEPTH,
 	repairedUtf8,
-	stepTo,
+	pathSegment,
 	tooDeep,
 	unescapeOdd,
 	unstorable,
-} from "../frontEnd";
+} from "./core";
 import { copyOf } from "./copy";
-import { Report } from "./report";
+import { ReportUnstorable } from "./report";
 
 declare const rawlen: (value: object) => number;
 
@@ -21,7 +21,7 @@ type Table = Map<defined, unknown>;
 
 export interface NormalizeOptions {
 	readonly root: string;
-	readonly report: Report;
+	readonly report: ReportUnstorable;
 	/** Tables that are known to be storable, and are skipped. */
 	readonly trusted?: ReadonlyMap<object, unknown>;
 	/**
@@ -54,7 +54,7 @@ export function normalize(value: object, last: unknown, options: NormalizeOption
 /**
  * Returns a deep copy of a profile's data that Roblox can store, keeping NaN and infinity as numbers. Does not yield.
  */
-export function storedCopy(data: object, report: Report): object {
+export function storedCopy(data: object, report: ReportUnstorable): object {
 	return unescapeOdd(copyOf(normalize(data, undefined, { root: "Data", report }))) as object;
 }
 
@@ -64,17 +64,17 @@ const MAX_NAMED = 5;
 function listed(keys: ReadonlyArray<defined>): string {
 	const names = keys
 		.filter((_, index) => index < MAX_NAMED)
-		.map((key) => (typeIs(key, "string") ? stepTo(key) : `[${typeIs(key, "number") ? key : typeOf(key)}]`));
+		.map((key) => (typeIs(key, "string") ? pathSegment(key) : `[${typeIs(key, "number") ? key : typeOf(key)}]`));
 	return names.join(", ") + (keys.size() > MAX_NAMED ? ` and ${keys.size() - MAX_NAMED} more` : "");
 }
 
 function tell(
 	{ root, path, report }: Walk,
 	problem: string,
-	effect?: Parameters<Report>[2],
+	effect?: Parameters<ReportUnstorable>[2],
 	keys?: Array<defined>,
 ): undefined {
-	report(root + path.map((key) => stepTo(key)).join(""), problem, effect, keys && listed(keys));
+	report(root + path.map((key) => pathSegment(key)).join(""), problem, effect, keys && listed(keys));
 	return undefined;
 }
 

@@ -12,13 +12,13 @@ import {
 	withPostedSince,
 	withRequests,
 	withTemplate,
-} from "../frontEnd";
+} from "./core";
 import { changedFields } from "./fields";
 import { storedCopy } from "./normalize";
-import { Author } from "./overwrites";
-import { Stored } from "./rawStore";
-import { Seen } from "./records";
-import { Session } from "./session";
+import { ChangeAuthor } from "./warnings/overwrites";
+import { RecordWithInfo } from "./rawStore";
+import { SeenSessions } from "./records";
+import { ScannedSession } from "./scannedSession";
 import { StoreContext } from "./stores";
 
 /** The fields of a profile that the game may assign. */
@@ -35,7 +35,7 @@ export interface Assignable {
  */
 export abstract class ProfileHost {
 	public abstract readonly profile: Assignable;
-	private readonly seen: Seen;
+	private readonly seen: SeenSessions;
 	private readonly seenUpdates: GlobalUpdates;
 	/**
 	 * For a view: the open escrow requests that were stored with its data. The game does not see them, but the data
@@ -46,8 +46,8 @@ export abstract class ProfileHost {
 	public constructor(
 		public readonly context: StoreContext,
 		public readonly key: string,
-		{ record, readAt }: Stored,
-		public readonly session: Session | undefined,
+		{ record, readAt }: RecordWithInfo,
+		public readonly session: ScannedSession | undefined,
 	) {
 		this.seen = { loads: record.MetaData?.SessionLoadCount, readAt };
 		this.seenUpdates = updatesOf(record);
@@ -72,7 +72,7 @@ export abstract class ProfileHost {
 		return this.session?.isActive() === true;
 	}
 
-	public warnOfRemovedDefaults({ what, by }: Author, before: object, after: object): void {
+	public warnOfRemovedDefaults({ what, by }: ChangeAuthor, before: object, after: object): void {
 		const { driver, template, reconciles } = this.context;
 		if (reconciles !== true) return;
 		const store = driver.id.name;

@@ -1,10 +1,10 @@
-import { checkColon, checkDot, GlobalUpdates, Platform } from "../frontEnd";
+import { checkColon, checkDot, GlobalUpdates, Platform } from "./core";
 import { readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { Updates } from "./globalUpdates";
 import { Library } from "./library";
-import { LoadRequest, Takeover } from "./loads";
-import { Mail } from "./mail";
+import { LoadRequest, TakeoverMode } from "./loads";
+import { TradeMessages } from "./tradeMessages";
 import { ServiceHost } from "./serviceProfile";
 import {
 	NotReleasedHandler,
@@ -21,7 +21,7 @@ import { Versions } from "./versions";
 
 const CHOICES = new Set<unknown>(["Repeat", "Cancel", "ForceLoad", "Steal"]);
 
-function lockRule(given: Takeover | NotReleasedHandler): LoadRequest["onLocked"] {
+function lockRule(given: TakeoverMode | NotReleasedHandler): LoadRequest["onLocked"] {
 	if (given === "ForceLoad" || given === "Steal") return given;
 	if (!typeIs(given, "function")) error('Baton: LoadProfileAsync takes "ForceLoad", "Steal" or a function', 3);
 	return ([placeId, jobId]) => {
@@ -45,7 +45,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 
 	public LoadProfileAsync(
 		key: string,
-		onLocked: Takeover | NotReleasedHandler = "ForceLoad",
+		onLocked: TakeoverMode | NotReleasedHandler = "ForceLoad",
 	): ServiceProfile<T, M> | undefined {
 		checkColon(this, Store);
 		const { driver, loads, template } = this._baton;
@@ -71,7 +71,7 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 			handler(updates);
 			return updates.toStored();
 		};
-		const mail = Mail.current(platform);
+		const mail = TradeMessages.current(platform);
 		// A trade cannot read a record that it has not locked, so inside one the handler sees no existing updates.
 		const posted = mail !== undefined ? change([0, []]) : records.post(key, change);
 		const added = mail && posted![1].map(([, version, isLocked, data]) => [version, isLocked, data]);

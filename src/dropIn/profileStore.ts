@@ -1,8 +1,8 @@
-import { checkColon, checkDot, Platform } from "../frontEnd";
+import { checkColon, checkDot, Platform } from "./core";
 import { readView } from "./baseProfile";
 import { Emitter } from "./emitter";
 import { Library } from "./library";
-import { Mail } from "./mail";
+import { TradeMessages } from "./tradeMessages";
 import { StoreHost } from "./storeProfile";
 import { StoreContext, storeOpener } from "./stores";
 import {
@@ -48,7 +48,7 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 		const { driver, records } = this._baton;
 		driver.checkKey(key);
 		if (!typeIs(message, "table")) error("Baton: the message of MessageAsync must be a table", 2);
-		const mail = Mail.current(driver.library.platform);
+		const mail = TradeMessages.current(driver.library.platform);
 		return mail !== undefined ? mail.add(this._baton, key, [[message]]) : records.append(key, [[message]]);
 	}
 

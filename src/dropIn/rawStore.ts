@@ -1,6 +1,6 @@
-import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store } from "../frontEnd";
+import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store } from "./core";
 import { Library } from "./library";
-import { Found, KeyValueStore, MockStore } from "./mockStore";
+import { MockEntry, KeyValueStore, MockStore } from "./mockStore";
 
 /** Identifies a DataStore, or its in-memory mock. */
 export interface StoreId {
@@ -10,7 +10,7 @@ export interface StoreId {
 }
 
 /** A record and its key info, as a request returned them. */
-export interface Stored {
+export interface RecordWithInfo {
 	readonly record: RawRecord;
 	readonly info: KeyInfo;
 	/** For a read without a lock: the holder's logged changes to fields outside `Data`, such as `UserIds`. */
@@ -47,7 +47,7 @@ export class RawStore {
 	}
 
 	/** Reads a key without the cache, or returns undefined if it is empty. Yields. Throws if the request fails. */
-	public read(key: string): Stored | undefined {
+	public read(key: string): RecordWithInfo | undefined {
 		const [value, info] = this.request(key, (store) => store.GetAsync(key, this.library.platform.uncachedRead));
 		return info !== undefined ? { record: recordOf(value), info } : undefined;
 	}
@@ -57,7 +57,7 @@ export class RawStore {
 		this.request(key, (store) => store.RemoveAsync(key));
 	}
 
-	private request(key: string, call: (store: KeyValueStore) => Found): Found {
+	private request(key: string, call: (store: KeyValueStore) => MockEntry): MockEntry {
 		const ended = cachedKeysOf(this.library.platform, this.id.name, this.id.scope).begin(key);
 		const [isOk, value, info] = pcall(() => call(this.open()));
 		ended();

@@ -18,17 +18,17 @@ import {
 	refuseLateSend,
 	Result,
 	retried,
-	Rewritten,
+	RewriteResult,
 	runOutside,
-	signed,
+	withPrefix,
 	updatesOf,
 	Waiting,
 	withId,
 	withoutSession,
 	withUpdates,
-} from "../frontEnd";
+} from "./core";
 import { copyOf } from "./copy";
-import { Stored } from "./rawStore";
+import { RecordWithInfo } from "./rawStore";
 import { StoreDriver } from "./storeDriver";
 
 /** The same retry pauses as in ProfileStore. */
@@ -40,7 +40,7 @@ const RETRY = doubling(1, 20);
 const PROMPT_SECONDS = 0.75;
 
 /** What a view knew about its record's sessions when it was read. */
-export interface Seen extends Pick<Stored, "readAt"> {
+export interface SeenSessions extends Pick<RecordWithInfo, "readAt"> {
 	/** The record's `SessionLoadCount` at that time. */
 	readonly loads?: number;
 }
@@ -63,7 +63,7 @@ export class Records {
 	public constructor(private readonly driver: StoreDriver) {}
 
 	/** Reads a record or one of its versions. Returns undefined if nothing is stored, or the server is closing. */
-	public read(key: string, version?: string): Stored | undefined {
+	public read(key: string, version?: string): RecordWithInfo | undefined {
 		const { raw, core, library } = this.driver;
 		if (library.isClosing) return undefined;
 		return this.retrying(key, () => {
@@ -139,13 +139,13 @@ export class Records {
 	 */
 	public overwrite(
 		key: string,
-		{ loads, readAt = -math.huge }: Seen,
+		{ loads, readAt = -math.huge }: SeenSessions,
 		change: (record: RawRecord) => RawRecord,
 	): void {
 		const { library, core, id } = this.driver;
 		const { platform } = library;
 		// Require the known `SessionLoadCount`, so that a late write cannot end a later session.
-		const attempt = (known: number | undefined): Result<Rewritten> =>
+		const attempt = (known: number | undefined): Result<RewriteResult> =>
 			this.write(key, "forever", (record) =>
 				needsLoad(record) || (record.MetaData?.SessionLoadCount ?? 0) !== (known ?? 0)
 					? undefined
@@ -191,7 +191,7 @@ export class Records {
 			// T5.11).
 			const erased = core.eraseTail(key, record);
 			if (!erased.success) {
-				logWarning(library.platform, "removal_failed", signed(erased.error.message), erased.error);
+				logWarning(library.platform, "removal_failed", withPrefix(erased.error.message), erased.error);
 				return false;
 			}
 			raw.remove(key);
@@ -205,7 +205,7 @@ export class Records {
 		);
 	}
 
-	private readVersion(key: string, version: string): Stored | undefined {
+	private readVersion(key: string, version: string): RecordWithInfo | undefined {
 		const live = this.driver.raw.live();
 		if (live === undefined) return undefined;
 		const [isOk, value, info] = pcall(() => live.GetVersionAsync(key, version));
@@ -223,7 +223,7 @@ export class Records {
 	 * Adds the holder's unsaved changes and a decided commit's outcome to a view. Overwriting the view would otherwise
 	 * drop both.
 	 */
-	private completed(key: string, stored: Stored): Stored | "again" {
+	private completed(key: string, stored: RecordWithInfo): RecordWithInfo | "again" {
 		const { record, info } = stored;
 		if (record.Lock?.Presence === undefined && !hasCommit(record)) return stored;
 		const { library, core, id } = this.driver;
@@ -247,11 +247,11 @@ export class Records {
 		key: string,
 		waiting: Waiting,
 		change: (record: RawRecord) => RawRecord | undefined,
-	): Result<Rewritten> {
+	): Result<RewriteResult> {
 		const { library, core } = this.driver;
 		const answer = library.track(() => core.rewrite(key, change, waiting));
 		if (!answer.success && answer.error.retryable === false)
-			logWarning(library.platform, "request_failed", signed(answer.error.message), answer.error);
+			logWarning(library.platform, "request_failed", withPrefix(answer.error.message), answer.error);
 		return answer;
 	}
 

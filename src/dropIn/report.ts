@@ -13,4 +13,4 @@ export const HAS_GROWN = "has grown too large for a record's 4 MB; limit its len
  * convert it. `which` lists the affected table keys. It is separate from `problem` so that warnings can be deduplicated
  * across players.
  */
-export type Report = (path: string, problem: string, effect?: keyof typeof EFFECTS, which?: string) => void;
+export type ReportUnstorable = (path: string, problem: string, effect?: keyof typeof EFFECTS, which?: string) => void;

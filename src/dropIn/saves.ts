@@ -1,4 +1,4 @@
-import { Platform, Worker } from "../frontEnd";
+import { Platform, Worker } from "./core";
 
 /** The most seconds that `OnAfterSave` for one save is delayed by later saves. */
 const HOLD_SECONDS = 5;

@@ -1,13 +1,13 @@
-import { Carried, checkColon, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "../frontEnd";
+import { Carried, checkColon, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "./core";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
 import { Emitter } from "./emitter";
 import { fieldsOf } from "./fields";
 import { Updates } from "./globalUpdates";
 import { ProfileHost } from "./profileHost";
-import { Stored } from "./rawStore";
+import { RecordWithInfo } from "./rawStore";
 import { LatestTags, ServiceConnection, ServiceMetaData, ServiceProfile } from "./serviceTypes";
-import { Session, SessionHost } from "./session";
+import { ScannedSession, SessionHost } from "./scannedSession";
 import { StoreContext } from "./stores";
 
 type Tags = Map<string, unknown>;
@@ -23,7 +23,7 @@ class Profile<T extends object, M> extends BaseProfile<T, M, ServiceHost<T, M>> 
 	public readonly KeyInfoUpdated: Emitter<[keyInfo: DataStoreKeyInfo]>;
 	public GlobalUpdates: Updates;
 
-	public constructor(host: ServiceHost<T, M>, stored: Stored) {
+	public constructor(host: ServiceHost<T, M>, stored: RecordWithInfo) {
 		super(host, stored);
 		const { platform } = host.context.driver.library;
 		this.MetaData = { MetaTags: tagsOf(stored.record) } as ServiceMetaData;
@@ -96,7 +96,7 @@ export class ServiceHost<T extends object, M> extends ProfileHost implements Ses
 	public readonly onHopReady: Emitter<[]>;
 	public isHopReady = false;
 
-	public constructor(context: StoreContext, key: string, stored: Stored, session?: Session) {
+	public constructor(context: StoreContext, key: string, stored: RecordWithInfo, session?: ScannedSession) {
 		super(context, key, stored, session);
 		const { platform } = context.driver.library;
 		this.onRelease = new Emitter(platform);
@@ -139,13 +139,13 @@ export class ServiceHost<T extends object, M> extends ProfileHost implements Ses
 		// ProfileService has no signal before the last save.
 	}
 
-	public onEnded(lostTo?: Stored): void {
+	public onEnded(lostTo?: RecordWithInfo): void {
 		if (lostTo !== undefined) this.show(lostTo);
 		const { ActiveSession } = this.profile.MetaData;
 		this.onRelease.fire(ActiveSession?.[0], ActiveSession?.[1]);
 	}
 
-	public refresh(stored: Stored, isLast: boolean): void {
+	public refresh(stored: RecordWithInfo, isLast: boolean): void {
 		this.show(stored);
 		this.profile.GlobalUpdates.receive(updatesOf(stored.record), this.isActive());
 		this.isHopReady = isLast;
@@ -158,7 +158,7 @@ export class ServiceHost<T extends object, M> extends ProfileHost implements Ses
 		KeyInfoUpdated.fire(KeyInfo);
 	}
 
-	private show({ record, info }: Stored): void {
+	private show({ record, info }: RecordWithInfo): void {
 		const { MetaData } = this.profile;
 		const holder = holderOf(record);
 		this.profile.KeyInfo = info as DataStoreKeyInfo;

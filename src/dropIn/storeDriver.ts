@@ -1,12 +1,12 @@
-import { checkKey, FrontStore, Store, tableWatchOf } from "../frontEnd";
+import { checkKey, StoreAdapter, Store, tableWatchOf } from "./core";
 import { Emitter } from "./emitter";
-import { LateFields } from "./lateFields";
-import { beforeLeaves } from "./leaves";
+import { LateFields } from "./warnings/lateFields";
+import { beforeLeaves } from "./playerRemoving";
 import { Library } from "./library";
 import { RawStore, StoreId } from "./rawStore";
-import { Session } from "./session";
+import { ScannedSession } from "./scannedSession";
 import { watchUnlisted } from "./unlisted";
-import { Watches } from "./watches";
+import { KeyWatches } from "./keyWatches";
 
 /** Seconds that one load by the core waits for a lock. */
 export const LOCK_WAIT_SECONDS = 120;
@@ -22,9 +22,9 @@ const SAVE_SLACK_SECONDS = 5;
  * Invariant: each key has at most one session, from its load until its release is stored.
  */
 export class StoreDriver {
-	public readonly core: FrontStore;
+	public readonly core: StoreAdapter;
 	public readonly raw: RawStore;
-	public readonly watches: Watches;
+	public readonly watches: KeyWatches;
 	public readonly lateFields: LateFields;
 	/** Fires with a profile after an escrow has changed its `Data`. */
 	public readonly onEscrow: Emitter<[unknown]>;
@@ -34,7 +34,7 @@ export class StoreDriver {
 	 */
 	public readonly hearLeavesFirst: () => void;
 	/** The sessions by key, from their load until their release is stored. */
-	public readonly sessions = new Map<string, Session>();
+	public readonly sessions = new Map<string, ScannedSession>();
 	/** True once a shutdown has ended the sessions. Beside a `DataDriver`, that is later than `library.isClosing`. */
 	public isClosed = false;
 
@@ -46,12 +46,12 @@ export class StoreDriver {
 		const { name, scope, isMock } = id;
 		this.raw = new RawStore(library, id);
 		this.onEscrow = new Emitter(library.platform);
-		this.watches = new Watches(library, name);
+		this.watches = new KeyWatches(library, name);
 		this.lateFields = new LateFields(library, name);
 		this.hearLeavesFirst = beforeLeaves(library.platform, (player) => {
 			for (const session of this.sortedSessions()) session.beforeLeave(player);
 		});
-		this.core = new FrontStore(library.platform, {
+		this.core = new StoreAdapter(library.platform, {
 			name,
 			scope,
 			library: library.name,
@@ -99,7 +99,7 @@ export class StoreDriver {
 	 * Returns the sessions sorted by key. Once a key has been removed and added again, the map's own order depends on
 	 * whether the garbage collector ran in between.
 	 */
-	private sortedSessions(): ReadonlyArray<Session> {
+	private sortedSessions(): ReadonlyArray<ScannedSession> {
 		return [...this.sessions].sort(([a], [b]) => a < b).map(([, session]) => session);
 	}
 }

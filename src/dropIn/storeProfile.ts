@@ -1,10 +1,10 @@
-import { Carried, checkColon, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "../frontEnd";
+import { Carried, checkColon, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "./core";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
 import { Emitter } from "./emitter";
 import { ProfileHost } from "./profileHost";
-import { Stored } from "./rawStore";
-import { Session, SessionHost } from "./session";
+import { RecordWithInfo } from "./rawStore";
+import { ScannedSession, SessionHost } from "./scannedSession";
 import { StoreContext } from "./stores";
 import { LastSaveReason, StoreOfProfiles, StoreProfile } from "./storeTypes";
 
@@ -23,7 +23,7 @@ class Profile<T extends object, M> extends BaseProfile<T, M, StoreHost<T, M>> im
 	public constructor(
 		host: StoreHost<T, M>,
 		public readonly ProfileStore: StoreOfProfiles<T, M>,
-		stored: Stored,
+		stored: RecordWithInfo,
 	) {
 		super(host, stored);
 		const { platform } = host.context.driver.library;
@@ -73,8 +73,8 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 		store: StoreOfProfiles<T, M>,
 		context: StoreContext,
 		key: string,
-		stored: Stored,
-		session?: Session,
+		stored: RecordWithInfo,
+		session?: ScannedSession,
 	) {
 		super(context, key, stored, session);
 		this.messages = updatesOf(stored.record)[1];
@@ -119,7 +119,7 @@ export class StoreHost<T extends object, M> extends ProfileHost implements Sessi
 		this.profile.OnSessionEnd.fire();
 	}
 
-	public refresh({ record, info }: Stored): void {
+	public refresh({ record, info }: RecordWithInfo): void {
 		const { handlers, profile } = this;
 		const known = new Set(this.messages.map(([id]) => id));
 		profile.KeyInfo = info as DataStoreKeyInfo;

@@ -1,4 +1,4 @@
-import { checkName, DEFAULT_SCOPE } from "../frontEnd";
+import { checkName, DEFAULT_SCOPE } from "./core";
 import { BoundPosts } from "./boundPosts";
 import { Library } from "./library";
 import { Loads } from "./loads";

@@ -1,25 +1,25 @@
 import {
 	Cooldown,
-	Extras,
+	UnlistedEdits,
 	followOutside,
 	logWarning,
 	NESTED_CURE,
 	noteCallSite,
 	Post,
-	Ran,
+	CallResult,
 	reportEarlyReturn,
-	signed,
+	withPrefix,
 	TableChange,
 	tradeTables,
-	unwrapEnding,
+	unwrapResult,
 	valueOf,
 	withCleanup,
-} from "../frontEnd";
+} from "./core";
 import { Library } from "./library";
-import { Mail } from "./mail";
-import { Author, COMMIT_CURE } from "./overwrites";
+import { TradeMessages } from "./tradeMessages";
+import { ChangeAuthor, COMMIT_CURE } from "./warnings/overwrites";
 import { hostOf, ProfileHost } from "./profileHost";
-import { scannerOf } from "./scanner";
+import { scannerOf } from "./scans/scanner";
 import { TradeProblem } from "./storeTypes";
 import { problems } from "./unlisted";
 
@@ -58,20 +58,20 @@ class Trade implements TableChange {
 		private readonly library: Library,
 		private readonly hosts: ReadonlyArray<ProfileHost>,
 		private readonly change: () => unknown,
-		private readonly mail: Mail,
+		private readonly mail: TradeMessages,
 	) {}
 
 	public readonly refresh = (): void => {
 		for (const { session } of this.hosts) session!.completeData();
 	};
 
-	public readonly run = (extras: Extras): boolean => {
+	public readonly run = (extras: UnlistedEdits): boolean => {
 		const apply = (): boolean => this.apply(extras);
 		// This also covers `OnSave` after the game's function, where a script timeout must not leave half of a trade.
-		return unwrapEnding(withCleanup(this.library.platform, apply, ({ ok }) => ok || this.undo()));
+		return unwrapResult(withCleanup(this.library.platform, apply, ({ ok }) => ok || this.undo()));
 	};
 
-	private apply(extras: Extras): boolean {
+	private apply(extras: UnlistedEdits): boolean {
 		const { hosts, mail, change } = this;
 		const { platform } = this.library;
 		const cooldowns = cooldownsOf(hosts);
@@ -91,14 +91,14 @@ class Trade implements TableChange {
 			for (const each of checkpoints) each.restore();
 			for (const each of cooldowns) each.charge(cooldowns, beganAt);
 		};
-		const author: Author = { what: "the function of TradeAsync", by: change, cure: COMMIT_CURE };
+		const author: ChangeAuthor = { what: "the function of TradeAsync", by: change, cure: COMMIT_CURE };
 		const sides = hosts.map(({ session }) => session!.core.commits());
-		const decide = (): Ran<unknown> =>
+		const decide = (): CallResult<unknown> =>
 			extras.decide(sides, author, () => {
 				mail.open();
 				return change();
 			});
-		const ran = unwrapEnding(withCleanup(platform, decide, () => mail.close()));
+		const ran = unwrapResult(withCleanup(platform, decide, () => mail.close()));
 		if (valueOf(ran, author.what, 0) === false) return this.stop("cancelled");
 		if (mail.problem !== undefined) return this.stop(mail.problem);
 		if (!hosts.every(({ session }, index) => session!.scanOutcome(author, before[index])))
@@ -168,13 +168,13 @@ function runTrade(
 	// Wait before the profiles are reserved, so that a partner stays free for other trades.
 	if (isActive() && !Cooldown.wait(cooldownsOf(hosts))) return "busy";
 	if (!isActive()) return "ended";
-	const mail = new Mail(library.platform);
+	const mail = new TradeMessages(library.platform);
 	const tables = new Trade(library, hosts, change, mail);
 	tables.refresh();
 	// Mock records need no commit, since a crash loses all of them together.
 	const durable = hosts.filter(({ context }) => context.driver.raw.live() !== undefined);
 	if (durable.isEmpty()) {
-		const extras = new Extras(library.platform, undefined);
+		const extras = new UnlistedEdits(library.platform, undefined);
 		if (!tables.run(extras)) return tables.problem;
 		for (const { session } of hosts) session!.commit();
 		extras.hand();
@@ -189,7 +189,7 @@ function runTrade(
 	if (!result.success) {
 		const { type: kind, message } = result.error;
 		if (kind !== "invalid_data" && kind !== "inbox_full") return kind === "busy" ? "busy" : "ended";
-		logWarning(library.platform, "trade_too_large", signed(message), result.error);
+		logWarning(library.platform, "trade_too_large", withPrefix(message), result.error);
 		return "too_large";
 	}
 	if (result.value.kind === "committed") {
@@ -197,6 +197,6 @@ function runTrade(
 		return undefined;
 	}
 	if (result.value.kind !== "unfinished") return tables.problem;
-	logWarning(library.platform, "trade_unfinished", signed(result.value.cause.message), result.value.cause);
+	logWarning(library.platform, "trade_unfinished", withPrefix(result.value.cause.message), result.value.cause);
 	return "unfinished";
 }

@@ -1,7 +1,7 @@
-import { addReachable, BatonError, Extras, Platform } from "../frontEnd";
-import { Author, COMMIT_CURE } from "./overwrites";
-import { scannerOf } from "./scanner";
-import { Session } from "./session";
+import { addReachable, BatonError, UnlistedEdits, Platform } from "./core";
+import { ChangeAuthor, COMMIT_CURE } from "./warnings/overwrites";
+import { scannerOf } from "./scans/scanner";
+import { ScannedSession } from "./scannedSession";
 
 const CAUSES = {
 	ended: "whose session has ended. Check IsActive() first",
@@ -12,7 +12,7 @@ const CAUSES = {
 /** Maps each error from this file to the `TradeProblem` that `TradeAsync` returns for it. */
 export const problems = new WeakMap<BatonError, keyof typeof CAUSES>();
 
-function refusal(session: Session, what: string, problem: keyof typeof CAUSES): BatonError {
+function refusal(session: ScannedSession, what: string, problem: keyof typeof CAUSES): BatonError {
 	const { key, context } = session.core.commits();
 	const { name: store } = context.store;
 	const message = `Baton: ${what} changed "${key}" in store "${store}", ${CAUSES[problem]}`;
@@ -25,7 +25,7 @@ function refusal(session: Session, what: string, problem: keyof typeof CAUSES): 
  * Returns true if each `changed` table of an ended session is also part of the `Data` of an `open` session. The change
  * is then saved with that session, so the commit need not be rejected.
  */
-function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): boolean {
+function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<ScannedSession>): boolean {
 	const inUse = addReachable(
 		new Set(),
 		open.map((session) => [session.data()]),
@@ -41,12 +41,12 @@ function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<Session>): 
  */
 export function watchUnlisted(
 	platform: Platform,
-	extras: Extras,
+	extras: UnlistedEdits,
 	listed: ReadonlyArray<object>,
-	{ what, by }: Omit<Author, "cure">,
+	{ what, by }: Omit<ChangeAuthor, "cure">,
 ): () => void {
 	const scanner = scannerOf(platform);
-	const all = [...scanner.sessions, ...scanner.lastRemoved()] as Array<Session>;
+	const all = [...scanner.sessions, ...scanner.lastRemoved()] as Array<ScannedSession>;
 	const open = all.filter((session) => session.isActive());
 	const others = all
 		.filter((session) => !listed.includes(session.core.commits()))

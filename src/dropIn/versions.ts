@@ -1,4 +1,4 @@
-import { Changes, checkColon, inOwnThread, logWarning, VersionInfo, VersionPages } from "../frontEnd";
+import { ConditionVariable, checkColon, inOwnThread, logWarning, VersionInfo, VersionPages } from "./core";
 import { StoreDriver } from "./storeDriver";
 
 export type VersionRange = readonly [
@@ -20,7 +20,7 @@ function millisOf(date: DateTime | number | undefined): number | undefined {
  */
 export class Versions<P> {
 	private readonly list: () => VersionPages | undefined;
-	private readonly changes: Changes;
+	private readonly changes: ConditionVariable;
 	private pages?: VersionPages;
 	private unread = new Array<VersionInfo>();
 	private state: "idle" | "listing" | "finished" = "idle";
@@ -37,7 +37,7 @@ export class Versions<P> {
 		}
 		const [from, to] = [millisOf(minDate), millisOf(maxDate)];
 		this.list = () => driver.raw.live()?.ListVersionsAsync(key, direction, from, to);
-		this.changes = new Changes(driver.library.platform);
+		this.changes = new ConditionVariable(driver.library.platform);
 	}
 
 	public NextAsync(): P | undefined {

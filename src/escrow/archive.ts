@@ -1,6 +1,6 @@
 import { Store } from "../backend/store";
 import { ok, Result } from "../result";
-import { runAll } from "../util/parallel";
+import { runAll } from "../util/threads/parallel";
 
 export const ARCHIVE_STORE = "CKAnswers";
 /** The number of parallel archive writes. */

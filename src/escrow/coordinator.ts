@@ -1,29 +1,29 @@
-import { writableCopy } from "../data/copies";
+import { writableCopy } from "../editing/copies";
 import { BatonError } from "../errors";
 import { StoredRequest } from "../record/openRequests";
 import { undefinedEscrow } from "../record/recordErrors";
 import { err, ok, Result } from "../result";
-import { OTHER_FORMAT } from "../session/writeSequence";
+import { OTHER_FORMAT } from "../session/writes/writeSequence";
 import { Session } from "../session/session";
-import { followOutside } from "../util/deciding";
+import { followOutside } from "../editing/runOutside";
 import { errorText } from "../util/errorText";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import {
 	abortedRequest,
 	tooManyRequests,
 	undecidedRequest,
-	unresolved,
+	unresolvedRequest,
 	unsavedPayment,
-	unsettled,
-	Where,
+	failedSettlement,
+	RequestLocation,
 } from "./escrowErrors";
 import { FinalVerdict } from "./keyQueue";
-import { validateValue, Found, Kind } from "./kind";
+import { validateValue, KeyVerdict, EscrowKind } from "./escrowKind";
 import { hasStored, Payer, Payers } from "./payer";
 import { newRequestId } from "./requestId";
 import { EscrowOutcome } from "./types";
-import { workOf } from "./work";
+import { escrowThreadsOf } from "./escrowThreads";
 
 const MAX_OPEN = 50;
 /** Seconds after the payment at which an undecided request is withdrawn, and at which `run` returns at the latest. */
@@ -38,7 +38,7 @@ type Outcome = Result<EscrowOutcome<defined>>;
 
 /** An open request, and the session that handles it. */
 interface Open {
-	readonly kind: Kind;
+	readonly kind: EscrowKind;
 	readonly payer: Payer;
 	readonly id: string;
 	readonly request: StoredRequest;
@@ -49,7 +49,7 @@ interface Open {
  * that made a request is its *origin*. A later session that finds it still open is a *successor*.
  */
 export class EscrowCoordinator {
-	private readonly kinds = new Map<string, Kind>();
+	private readonly kinds = new Map<string, EscrowKind>();
 	/** The ids of the requests that a thread is already handling, by session. */
 	private readonly served = new WeakMap<Session<object>, Set<string>>();
 
@@ -58,7 +58,7 @@ export class EscrowCoordinator {
 	}
 
 	/** Registers an escrow or a stock. Returns false if its name is taken. Does not yield. */
-	public define(kind: Kind): boolean {
+	public define(kind: EscrowKind): boolean {
 		if (this.kinds.has(kind.name)) return false;
 		this.kinds.set(kind.name, kind);
 		for (const session of this.payers.parts.slots.sessions()) this.inherit(session, kind);
@@ -66,14 +66,19 @@ export class EscrowCoordinator {
 	}
 
 	/** As `Escrow.run`. `target` is what the request stores beside its name and order. */
-	public run(kind: Kind, payer: Payer, target: Omit<StoredRequest, "Name" | "Order">, input: unknown): Outcome {
+	public run(kind: EscrowKind, payer: Payer, target: Omit<StoredRequest, "Name" | "Order">, input: unknown): Outcome {
 		const { platform } = this.payers.parts.context.store;
 		return followOutside(platform, `run of "${kind.name}"`, "Run it afterwards", () =>
 			this.runNow(kind, payer, target, input),
 		);
 	}
 
-	private runNow(kind: Kind, payer: Payer, target: Omit<StoredRequest, "Name" | "Order">, input: unknown): Outcome {
+	private runNow(
+		kind: EscrowKind,
+		payer: Payer,
+		target: Omit<StoredRequest, "Name" | "Order">,
+		input: unknown,
+	): Outcome {
 		const { store, metric } = this.payers.parts.context;
 		const { platform } = store;
 		const began = platform.clock();
@@ -93,7 +98,7 @@ export class EscrowCoordinator {
 
 	/** Takes the payment and adds its request atomically. Returns undefined if `take` declines. Does not yield. */
 	private take(
-		kind: Kind,
+		kind: EscrowKind,
 		payer: Payer,
 		target: Omit<StoredRequest, "Name" | "Order">,
 		input: unknown,
@@ -130,7 +135,7 @@ export class EscrowCoordinator {
 		const deadline = platform.clock() + DECIDE_SECONDS;
 		const isSaved = kind.keys.whileSaving(() => this.saveUntil(payer, () => hasStored(payer, id), deadline));
 		const isWanted = (): boolean => !told.resolved || !payer.session.hasEnded();
-		const found: Found | undefined = isSaved
+		const found: KeyVerdict | undefined = isSaved
 			? kind.decide(request, { id, isWanted }, deadline)
 			: { verdict: { kind: "closed", cause: payer.closedError() ?? unsavedPayment(at) }, key: request.Key };
 		if (found === undefined) return;
@@ -155,7 +160,7 @@ export class EscrowCoordinator {
 	}
 
 	/** Starts settling the requests that earlier sessions left open, optionally of `only` one kind. Does not yield. */
-	private inherit(session: Session<object>, only?: Kind): void {
+	private inherit(session: Session<object>, only?: EscrowKind): void {
 		const { store } = this.payers.parts.context;
 		const payer = this.payers.ofSession(session);
 		if (payer === undefined) return;
@@ -189,7 +194,7 @@ export class EscrowCoordinator {
 			logWarning(
 				platform,
 				"escrow_unsettled",
-				unresolved(this.whereOf(payer), kind.name, cause),
+				unresolvedRequest(this.whereOf(payer), kind.name, cause),
 				this.whereOf(payer),
 			);
 		};
@@ -223,7 +228,7 @@ export class EscrowCoordinator {
 		logWarning(
 			this.payers.parts.context.store.platform,
 			"escrow_step_failed",
-			unsettled(this.whereOf(payer), kind.name, step, errorText(problem)),
+			failedSettlement(this.whereOf(payer), kind.name, step, errorText(problem)),
 			this.whereOf(payer),
 		);
 		return false;
@@ -255,13 +260,13 @@ export class EscrowCoordinator {
 		const served = this.served.get(payer.session) ?? new Set<string>();
 		if (served.has(id)) return;
 		this.served.set(payer.session, served.add(id));
-		workOf(this.payers.parts.context.store.platform).start(() => {
+		escrowThreadsOf(this.payers.parts.context.store.platform).start(() => {
 			body();
 			served.delete(id);
 		});
 	}
 
-	private whereOf({ session }: Payer): Where {
+	private whereOf({ session }: Payer): RequestLocation {
 		return { store: this.payers.parts.context.store.name, key: session.key };
 	}
 }

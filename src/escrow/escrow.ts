@@ -4,16 +4,16 @@ import { DriverParts } from "../driver/driverParts";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
 import { checkColon, checkDot } from "../util/callStyle";
-import { gameCallsOf } from "../util/gameCalls";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
-import { inOwnThread } from "../util/ownThread";
-import { logWarning } from "../util/warnings";
+import { inOwnThread } from "../util/threads/ownThread";
+import { logWarning } from "../util/diagnostics/warnings";
 import { EscrowCoordinator } from "./coordinator";
-import { otherRealm, Realm } from "./escrowErrors";
+import { mixedStorage, StorageKind } from "./escrowErrors";
 import { guardedSteps } from "./guardedSteps";
 import { keyKind } from "./keyKind";
-import { Kind, Steps } from "./kind";
+import { EscrowKind, EscrowSteps } from "./escrowKind";
 import { Payer, Payers, payersOf } from "./payer";
 import { shardKey } from "./shards";
 import { keysOf, perDriver, shardsBeside, STOCK_STORE } from "./sharedKeys";
@@ -44,21 +44,21 @@ function checked(what: string, players: unknown, name: string, definition: objec
 }
 
 /** Throws at the caller of the public function if the name is taken. */
-function define(payers: Payers, kind: Kind): EscrowCoordinator {
+function define(payers: Payers, kind: EscrowKind): EscrowCoordinator {
 	const coordinator = (coordinatorsOf(payers.parts).coordinator ??= new EscrowCoordinator(payers));
 	if (!coordinator.define(kind))
 		error(`Baton: an escrow or stock "${kind.name}" is defined already; reuse it, or choose another name`, 3);
 	return coordinator;
 }
 
-function realmOf({ context, settings }: DriverParts<object>): Realm {
+function realmOf({ context, settings }: DriverParts<object>): StorageKind {
 	const { name: store, traits, platform } = context.store;
 	if (!traits.isShared) return { store, realm: "in memory" };
 	return { store, realm: platform.isStudio && settings.studio === "separate" ? "Studio's own" : "live" };
 }
 
 /** Throws at the caller of `run` if `profile` is not from the players' store. */
-function payerOf({ payers }: EscrowCoordinator, { name }: Kind, profile: unknown): Payer {
+function payerOf({ payers }: EscrowCoordinator, { name }: EscrowKind, profile: unknown): Payer {
 	const { store } = payers.parts.context;
 	return (
 		payers.ofProfile(profile) ??
@@ -73,7 +73,7 @@ function payerOf({ payers }: EscrowCoordinator, { name }: Kind, profile: unknown
 class OpenEscrow implements Escrow<object, unknown, defined> {
 	public constructor(
 		private readonly coordinator: EscrowCoordinator,
-		private readonly kind: Kind,
+		private readonly kind: EscrowKind,
 		private readonly shared: DriverParts<object>,
 	) {}
 
@@ -147,11 +147,11 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	checkOptions(`escrow "${name}"`, definition, { ...STEPS, decide: STEP }, 2);
 	const parts = partsOf(shared) as unknown as DriverParts<object>;
 	const decide = definition.decide as (shared: object, order: unknown) => unknown;
-	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
+	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as EscrowSteps);
 	const [payerRealm, keyRealm] = [realmOf(payers.parts), realmOf(parts)];
 	// With mixed storage, a later session would look for the answer in a different store and miss it.
-	const obstacle = payerRealm.realm !== keyRealm.realm ? otherRealm(name, payerRealm, keyRealm) : undefined;
-	const kind: Kind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
+	const obstacle = payerRealm.realm !== keyRealm.realm ? mixedStorage(name, payerRealm, keyRealm) : undefined;
+	const kind: EscrowKind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
 	const coordinator = define(payers, kind);
 	if (steps.give === undefined && steps.refund === undefined) {
 		logWarning(
@@ -180,7 +180,7 @@ export function stock<T extends object, Input, Order>(
 	const problem = name.size() > max ? `it is longer than ${max} bytes` : checkKey(STOCK_STORE, shardKey(name, 1));
 	if (problem !== undefined) error(`Baton: stock: the name "${name}" cannot be used: ${problem}`, 2);
 	const { count, shards = 1 } = definition;
-	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as Steps);
+	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as EscrowSteps);
 	const kind = new StockKind(shardsBeside(payers.parts), name, steps, { count, shards });
 	const coordinator = define(payers, kind);
 	if (steps.give === undefined) {

@@ -1,11 +1,11 @@
-import { isFailure, looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../data/slips";
+import { isFailure, looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../editing/resultChecks";
 import { Platform } from "../platform/platform";
 import { Checkpoint } from "../util/checkpoint";
-import { gameLine, standingFor } from "../util/gameLine";
-import { resultOf } from "../util/promises";
-import { warnOnce } from "../util/warnings";
+import { gameLine, attributeTo } from "../util/gameLine";
+import { resultOf } from "../editing/promises";
+import { warnOnce } from "../util/diagnostics/warnings";
 import { ignoredResult, missingRefund } from "./escrowErrors";
-import { Steps } from "./kind";
+import { EscrowSteps } from "./escrowKind";
 
 /**
  * Wraps `give` or `refund` to detect mistakes. Throwing keeps the request open, so that the player is paid once the
@@ -16,7 +16,7 @@ function settling<Args extends Array<unknown>>(
 	[name, what]: readonly [name: string, what: "give" | "refund"],
 	step: (data: object, ...args: Args) => unknown,
 ): (data: object, ...args: Args) => void {
-	return standingFor(step, (data: object, ...args: Args) => {
+	return attributeTo(step, (data: object, ...args: Args) => {
 		const before = new Checkpoint([data]);
 		const answer = step(data, ...args);
 		const isUnchanged = before.isUnchanged();
@@ -60,9 +60,9 @@ function warnOfFailedOrder(platform: Platform, name: string, take: Callback): vo
 }
 
 /** Wraps the game's steps so that they throw or warn on mistakes that would lose a payment or give goods for free. */
-export function guardedSteps(platform: Platform, name: string, { take, give, refund }: Steps): Steps {
+export function guardedSteps(platform: Platform, name: string, { take, give, refund }: EscrowSteps): EscrowSteps {
 	return {
-		take: standingFor(take, (data: object, input: unknown) => {
+		take: attributeTo(take, (data: object, input: unknown) => {
 			const before = new Checkpoint([data]);
 			const order = resultOf(take, take(data, input));
 			if (order === undefined && !before.isUnchanged()) warnOfBareDecline(platform, name, "take", take);

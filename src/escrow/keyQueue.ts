@@ -1,15 +1,15 @@
 import { BatonError } from "../errors";
 import { ResolverContext } from "../recovery/context";
-import { Changes } from "../util/changes";
-import { runRestartable } from "../util/restartable";
-import { BackOff, doubling, pauseAfter } from "../util/retry";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { runRestartable } from "../util/threads/restartable";
+import { BackOff, doubling, pauseAfter } from "../util/threads/retry";
 import { Waiter } from "../util/waiter";
-import { keepWorking } from "../util/worker";
+import { keepWorking } from "../util/threads/worker";
 import { Archive } from "./archive";
 import { crowdedOut } from "./escrowErrors";
-import { Batch, KeyCall, TrackedAsk } from "./keyCall";
-import { ANSWER_BYTES, Ask, Turn, Verdict } from "./turn";
-import { workOf } from "./work";
+import { Batch, KeyUpdater, TrackedRequest } from "./keyUpdater";
+import { ANSWER_BYTES, KeyRequest, KeyUpdate, Verdict } from "./keyUpdate";
+import { escrowThreadsOf } from "./escrowThreads";
 
 /** How long a turn waits for requests whose payment is being saved, in seconds. */
 const GATHER_SECONDS = 0.5;
@@ -26,7 +26,7 @@ const RUNS = { max: 3, stubborn: 10, afterSeconds: 20 };
 const PAUSE = { first: 1, last: 4, slow: 60 };
 
 /** One request to one key. */
-export interface Question extends Pick<Ask, "id" | "decide" | "needsFence"> {
+export interface QueuedRequest extends Pick<KeyRequest, "id" | "decide" | "needsFence"> {
 	/** When to stop trying to decide the request, on the platform's clock. Only the session that made it sets this. */
 	readonly deadline?: number;
 	/** Whether anybody still waits for the verdict. */
@@ -38,8 +38,8 @@ export interface Question extends Pick<Ask, "id" | "decide" | "needsFence"> {
 /** A verdict that needs no lookup in the archive. */
 export type FinalVerdict = Exclude<Verdict, { readonly kind: "refused" | "forgotten" }> | { readonly kind: "refused" };
 
-interface Asked extends TrackedAsk, Omit<Question, "decide"> {
-	decide?: Ask["decide"];
+interface Asked extends TrackedRequest, Omit<QueuedRequest, "decide"> {
+	decide?: KeyRequest["decide"];
 	readonly since: number;
 	/** Resolves to undefined if the verdict is no longer wanted. */
 	readonly verdict: Waiter<Verdict | undefined>;
@@ -77,16 +77,16 @@ export class KeyQueue {
 	private isCrowded = false;
 	private isArchiving = false;
 	private isRunning = false;
-	private readonly changes: Changes;
-	private readonly call: KeyCall<Asked>;
+	private readonly changes: ConditionVariable;
+	private readonly call: KeyUpdater<Asked>;
 
 	public constructor(
 		private readonly parts: QueueParts,
 		private readonly key: string,
 	) {
 		const { context } = parts;
-		this.changes = new Changes(context.store.platform);
-		this.call = new KeyCall({
+		this.changes = new ConditionVariable(context.store.platform);
+		this.call = new KeyUpdater({
 			context,
 			key,
 			isLoadedHere: () => parts.isLoadedHere(key),
@@ -101,7 +101,7 @@ export class KeyQueue {
 	}
 
 	/** Queues a request and yields until its verdict is final. Returns undefined if that is no longer wanted. */
-	public ask(question: Question): FinalVerdict | undefined {
+	public ask(question: QueuedRequest): FinalVerdict | undefined {
 		const { platform } = this.parts.context.store;
 		const asked: Asked = { ...question, since: platform.clock(), verdict: new Waiter(platform) };
 		this.asks = [...this.asks, asked];
@@ -165,7 +165,7 @@ export class KeyQueue {
 		if (this.isRunning) return this.changes.tell();
 		this.isRunning = true;
 		const { platform } = this.parts.context.store;
-		workOf(platform).start(
+		escrowThreadsOf(platform).start(
 			() => runRestartable(platform.task, () => keepWorking(platform, () => this.turn())),
 			() => this.changes.tell(),
 		);
@@ -175,7 +175,7 @@ export class KeyQueue {
 	private turn(): boolean {
 		const { context, awaitPayments, onIdle } = this.parts;
 		const { platform } = context.store;
-		const work = workOf(platform);
+		const work = escrowThreadsOf(platform);
 		const hasRemovals = !this.settled.isEmpty() || !this.archived.isEmpty();
 		const removalAt = work.isClosing ? 0 : this.removalAt;
 		const dueAt = math.max(this.turnAt, this.retryAt, this.asks.isEmpty() && hasRemovals ? removalAt : 0);
@@ -224,7 +224,7 @@ export class KeyQueue {
 		return { asks, settled: [...this.settled], archived: [...this.archived], maxRuns };
 	}
 
-	private onAnswer(batch: Batch<Asked>, done: Turn<Asked>, isDone: boolean): void {
+	private onAnswer(batch: Batch<Asked>, done: KeyUpdate<Asked>, isDone: boolean): void {
 		const { store } = this.parts.context;
 		this.noteLoad(done, isDone);
 		if (!isDone) return;
@@ -243,7 +243,7 @@ export class KeyQueue {
 	 * Estimates the wait at this key. Servers whose writes always conflict reserve no turn, so also count how long
 	 * other servers' writes have been overtaking this one's.
 	 */
-	private noteLoad({ found, answerBytes }: Turn<Asked>, isDone: boolean): void {
+	private noteLoad({ found, answerBytes }: KeyUpdate<Asked>, isDone: boolean): void {
 		const { store } = this.parts.context;
 		const now = store.platform.clock();
 		const from = this.waitingFrom ?? { seq: found.Seq, at: now };

@@ -4,10 +4,10 @@ import { invalidRecord } from "../record/recordErrors";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { err, ok, Result } from "../result";
-import { runAll } from "../util/parallel";
+import { runAll } from "../util/threads/parallel";
 import { perPlatform } from "../util/perPlatform";
-import { SharedCall } from "../util/sharedCall";
-import { logWarning } from "../util/warnings";
+import { SharedCall } from "../util/threads/sharedCall";
+import { logWarning } from "../util/diagnostics/warnings";
 import { otherShards } from "./escrowErrors";
 import { SharedKeys } from "./sharedKeys";
 

@@ -3,8 +3,8 @@ import { storeBeside } from "../driver/storePlace";
 import { DataGate } from "../record/dataGate";
 import { MessageRules } from "../record/inbox/messageRules";
 import { ResolverContext } from "../recovery/context";
-import { Changes } from "../util/changes";
-import { logWarning } from "../util/warnings";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { logWarning } from "../util/diagnostics/warnings";
 import { Archive, ARCHIVE_STORE } from "./archive";
 import { overloaded } from "./escrowErrors";
 import { KeyQueue } from "./keyQueue";
@@ -23,7 +23,7 @@ export class SharedKeys {
 	private readonly queues = new Map<string, KeyQueue>();
 	/** How many payments are being saved whose requests go to this store. */
 	private saving = 0;
-	private readonly saved: Changes;
+	private readonly saved: ConditionVariable;
 	/** The most shards that a warning has asked for. */
 	private advised = 0;
 
@@ -32,7 +32,7 @@ export class SharedKeys {
 		private readonly archive: Archive,
 		private readonly isLoadedHere: (key: string) => boolean,
 	) {
-		this.saved = new Changes(context.store.platform);
+		this.saved = new ConditionVariable(context.store.platform);
 	}
 
 	/** Returns the queue for `key`. Do not keep it across a yield, because an idle queue is discarded. */

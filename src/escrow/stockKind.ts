@@ -1,19 +1,19 @@
 import { StoredRequest } from "../record/openRequests";
 import { ok, Result } from "../result";
-import { retried } from "../util/operation";
-import { runAll } from "../util/parallel";
-import { quickFor } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { runAll } from "../util/threads/parallel";
+import { quickFor } from "../util/threads/retry";
 import { FinalVerdict } from "./keyQueue";
-import { Asker, Found, Kind, Steps } from "./kind";
+import { Requester, KeyVerdict, EscrowKind, EscrowSteps } from "./escrowKind";
 import { nextSerial, ShardData, shardKey, Shards, StockSize } from "./shards";
 import { SharedKeys } from "./sharedKeys";
-import { Grant } from "./turn";
+import { Grant } from "./keyUpdate";
 
 /**
  * The `Kind` for `Baton.stock`. Each shard sells its own serial numbers, and a request tries shards until one has a
  * unit left.
  */
-export class StockKind implements Kind {
+export class StockKind implements EscrowKind {
 	public readonly shards: Shards;
 	/** The shard that this server buys from. */
 	private home?: number;
@@ -21,7 +21,7 @@ export class StockKind implements Kind {
 	public constructor(
 		public readonly keys: SharedKeys,
 		public readonly name: string,
-		public readonly steps: Steps,
+		public readonly steps: EscrowSteps,
 		public readonly size: StockSize,
 	) {
 		this.shards = new Shards(keys, name, size);
@@ -31,7 +31,7 @@ export class StockKind implements Kind {
 	public readonly fits = ({ Shards: shards, Count }: StoredRequest): boolean =>
 		typeIs(shards, "number") && typeIs(Count, "number");
 
-	public readonly decide = (_: StoredRequest, asker: Asker, deadline: number): Found | undefined => {
+	public readonly decide = (_: StoredRequest, asker: Requester, deadline: number): KeyVerdict | undefined => {
 		const { shards, keys, name } = this;
 		const { platform } = keys.context.store;
 		const checked = retried(platform, quickFor(deadline - platform.clock()), () => {
@@ -53,7 +53,10 @@ export class StockKind implements Kind {
 		return { verdict: { kind: "refused" }, key: name };
 	};
 
-	public readonly resolve = ({ Shards: shards, Count }: StoredRequest, asker: Asker): FinalVerdict | undefined => {
+	public readonly resolve = (
+		{ Shards: shards, Count }: StoredRequest,
+		asker: Requester,
+	): FinalVerdict | undefined => {
 		const size: StockSize = { count: Count!, shards: shards! };
 		// Look without fencing first: usually one shard has the answer, so the others need no write.
 		const firstRound = size.shards > 1 ? this.askAll(size, asker, false) : undefined;
@@ -81,7 +84,7 @@ export class StockKind implements Kind {
 	 * Looks for a request's answer in every shard. With `fences`, also blocks a later grant in each shard that has
 	 * units left. Yields.
 	 */
-	private askAll(size: StockSize, asker: Asker, fences: boolean): FinalVerdict | undefined {
+	private askAll(size: StockSize, asker: Requester, fences: boolean): FinalVerdict | undefined {
 		let granted: FinalVerdict | undefined;
 		let isWhole = true;
 		const isWanted = (): boolean => granted === undefined && asker.isWanted();

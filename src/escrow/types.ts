@@ -2,7 +2,7 @@ import { DataDriver } from "../driver/dataDriver";
 import { ServiceProfile, ServiceStore } from "../dropIn/serviceTypes";
 import { StoreOfProfiles, StoreProfile } from "../dropIn/storeTypes";
 import { Result } from "../result";
-import { Draft } from "../session/editing";
+import { Draft } from "../session/edits/editing";
 import { Profile } from "../session/profile";
 
 // Keep this order: otherwise Luau's new type solver infers `T | nil` for a ProfileService store.

@@ -1,7 +1,7 @@
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { Result } from "../result";
-import { FoundTails, Generation, LockedKey } from "../tails/generation";
+import { FoundTails, Generation, LockedKey } from "../wal/generation";
 import { Signal } from "../util/signal";
 import { MemorySet } from "./memoryDriver";
 import { RequestMessage } from "./wire";

@@ -1,4 +1,4 @@
-import { Metric } from "../util/metrics";
+import { Metric } from "../util/diagnostics/metrics";
 
 /** The callbacks through which {@link Handoff} passes requests and events to one driver. */
 export interface HandoffDriver {

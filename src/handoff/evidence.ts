@@ -1,5 +1,5 @@
 import { StoredLock } from "../record/types";
-import { FoundTails } from "../tails/generation";
+import { FoundTails } from "../wal/generation";
 
 /** The reason why this server may take another server's session lock. `recovery/takeover` acts on it. */
 export interface Evidence {

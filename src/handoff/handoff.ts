@@ -2,9 +2,9 @@ import { Platform } from "../platform/platform";
 import { checkColon, checkDot } from "../util/callStyle";
 import { isA, optionProblems, Rules } from "../util/options";
 import { perPlatform } from "../util/perPlatform";
-import { JobPriority, SchedulerLike } from "../util/scheduler";
+import { JobPriority, SchedulerLike } from "../util/threads/scheduler";
 import { HEARTBEAT } from "../util/timing";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import {
 	ReleasedLifeWatch,
 	ReleasedPeers,

@@ -1,6 +1,6 @@
 import { Platform } from "../platform/platform";
-import { Tails } from "../tails/tails";
-import { Job, JobPriority, SchedulerLike } from "../util/scheduler";
+import { WriteAheadLog } from "../wal/writeAheadLog";
+import { Job, JobPriority, SchedulerLike } from "../util/threads/scheduler";
 import { HEARTBEAT } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { Presence } from "./presence";
@@ -22,7 +22,7 @@ export class Heartbeat {
 	public constructor(
 		private readonly platform: Platform,
 		private readonly presence: Presence,
-		private readonly tails: Tails,
+		private readonly tails: WriteAheadLog,
 	) {
 		this.first = new Waiter(platform);
 	}

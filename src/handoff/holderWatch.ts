@@ -5,9 +5,9 @@ import { isLoggedReleaseOf } from "../record/tail";
 import { StoredLock } from "../record/types";
 import { Evidence } from "./evidence";
 import { Handoff, internalsOf } from "./handoff";
-import { evidenceOf, isFresh, LifeWatch } from "./lifeWatch";
-import { tailIn } from "../tails/generation";
-import { Operation } from "../util/operation";
+import { evidenceOf, isFresh, CrashDetector } from "./crashDetector";
+import { tailIn } from "../wal/generation";
+import { Operation } from "../util/threads/operation";
 import { HANDOFF, PROOF } from "../util/timing";
 import { reserveHttpPoll } from "./httpPolls";
 
@@ -39,7 +39,7 @@ export class HolderWatch {
 	private lock?: StoredLock;
 	/** When this version of the lock was first seen. */
 	private metAt = 0;
-	private life?: LifeWatch;
+	private life?: CrashDetector;
 	private stopWaiting?: () => void;
 	private repeat?: thread;
 	/** No release request is sent after this time, on the platform's clock. */

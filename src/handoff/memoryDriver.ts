@@ -3,8 +3,8 @@ import { BatonError } from "../errors";
 import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { healthMonitorOf } from "../util/healthMonitor";
-import { Attempted, CallHooks, callService, Patience, RetryOptions } from "./serviceCall";
+import { healthMonitorOf } from "../util/diagnostics/healthMonitor";
+import { ServiceCallResult, CallHooks, callService, Patience, RetryOptions } from "./serviceCall";
 
 /** The result of one run of an update's transform. */
 interface TransformRun<T> {
@@ -161,7 +161,7 @@ export class MemoryDriver<T extends defined> {
 		return answer.success ? ok(undefined) : err(this.failure("removal", key, answer));
 	}
 
-	private call<R>(body: (map: HashMap) => R): Attempted<R> {
+	private call<R>(body: (map: HashMap) => R): ServiceCallResult<R> {
 		const { platform, retry, patience } = this;
 		// Only Baton's heartbeat and log maps have `patience`. Their calls are not retried if MemoryStore is full,
 		// since a retry that timed out would hide that error from the caller.

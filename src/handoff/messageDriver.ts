@@ -3,8 +3,8 @@ import { Connection, Platform, ReceivedMessage } from "../platform/platform";
 import { Result, err, ok } from "../result";
 import { checkColon } from "../util/callStyle";
 import { errorText } from "../util/errorText";
-import { inOwnThread } from "../util/ownThread";
-import { logWarning } from "../util/warnings";
+import { inOwnThread } from "../util/threads/ownThread";
+import { logWarning } from "../util/diagnostics/warnings";
 import { awaitPublishTurn } from "./publishPace";
 import { callService, RetryOptions } from "./serviceCall";
 

@@ -1,12 +1,12 @@
 import { isMemoryFull } from "../backend/robloxErrors";
 import { reasonOf } from "../util/causes";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import { MemorySet } from "./memoryDriver";
 import { PresenceMaps, PresenceStore } from "./presenceMaps";
-import { signed } from "../errors";
+import { withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
-import { invariant } from "../util/invariant";
+import { invariant } from "../util/diagnostics/invariant";
 import { Pace } from "../util/pace";
 import { HEARTBEAT, PROOF } from "../util/timing";
 import { Waiter } from "../util/waiter";
@@ -157,7 +157,7 @@ export class Presence {
 					"that it is running. After a crash, its players may have to wait for their session locks " +
 					"to expire. If DataStores fail too, other servers may take the locks of players who join " +
 					"them. Check Roblox's status and the experience's MemoryStore quota";
-				logWarning(this.platform, "heartbeat_failing", signed(`${what}. Cause: ${reasonOf(answer.error)}`));
+				logWarning(this.platform, "heartbeat_failing", withPrefix(`${what}. Cause: ${reasonOf(answer.error)}`));
 			}
 			this.isFailing = true;
 			// Retry after 1 s. The next regular heartbeat would come just over 6 s after the last successful one, and

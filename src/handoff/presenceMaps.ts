@@ -2,7 +2,7 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { errorText } from "../util/errorText";
-import { runAll } from "../util/parallel";
+import { runAll } from "../util/threads/parallel";
 import { HEARTBEAT } from "../util/timing";
 import { MemoryDriver, MemorySet } from "./memoryDriver";
 

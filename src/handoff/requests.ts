@@ -1,9 +1,9 @@
-import { signed } from "../errors";
+import { withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { reasonOf } from "../util/causes";
-import { healthMonitorOf } from "../util/healthMonitor";
+import { healthMonitorOf } from "../util/diagnostics/healthMonitor";
 import { HANDOFF } from "../util/timing";
-import { logWarning, warnOnce } from "../util/warnings";
+import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { Drivers } from "./drivers";
 import { HintSender } from "./hintSender";
 import { MessageDriver, Subscription } from "./messageDriver";
@@ -109,7 +109,7 @@ export class Requests {
 			const what =
 				"this server cannot send lock requests or replies through MessagingService, so changing servers " +
 				"takes longer. If Roblox has no outage, check how many messages your game sends";
-			logWarning(this.platform, "messaging_failing", signed(`${what}. Cause: ${reasonOf(sent.error)}`));
+			logWarning(this.platform, "messaging_failing", withPrefix(`${what}. Cause: ${reasonOf(sent.error)}`));
 		}
 		this.isUnheard = !sent.success;
 	}
@@ -134,7 +134,7 @@ export class Requests {
 			warnOnce(
 				this.platform,
 				"messaging_failing",
-				signed(`${what}. Cause: ${reasonOf(subscribed.error)}`),
+				withPrefix(`${what}. Cause: ${reasonOf(subscribed.error)}`),
 				{},
 				`no subscription of ${this.jobId}`,
 			);

@@ -1,19 +1,19 @@
 import { dataStoreBackend } from "../backend/dataStore";
 import { Store, StoreClock } from "../backend/store";
 import { Platform } from "../platform/platform";
-import { HandoffTails } from "../tails/deprecated";
-import { TailStore } from "../tails/primaryLog";
-import { Generation, TAILS_NAME } from "../tails/generation";
-import { PeerTails } from "../tails/peerTails";
-import { Roster } from "../tails/roster";
-import { Sweep } from "../tails/sweep";
-import { TailsContext } from "../tails/tails";
+import { HandoffTails } from "../wal/deprecated";
+import { TailStore } from "../wal/primaryLog";
+import { Generation, TAILS_NAME } from "../wal/generation";
+import { PeerTails } from "../wal/peerTails";
+import { Roster } from "../wal/roster";
+import { Sweep } from "../wal/sweep";
+import { LogContext } from "../wal/writeAheadLog";
 import { Pace } from "../util/pace";
 import { HEARTBEAT, PROOF, TAILS } from "../util/timing";
 import { Drivers } from "./drivers";
 import { Heartbeat } from "./heartbeat";
-import { tailsOf } from "./lifeWatch";
-import { Lives } from "./lives";
+import { tailsOf } from "./crashDetector";
+import { PeerHeartbeats } from "./peerHeartbeats";
 import { MemoryDriver, MemoryDriverOptions } from "./memoryDriver";
 import { MessageDriver } from "./messageDriver";
 import { Presence, PRESENCE_MAP } from "./presence";
@@ -41,7 +41,7 @@ export class ServerParts {
 	public readonly requests: Requests;
 	public readonly presence: Presence;
 	public readonly heartbeat: Heartbeat;
-	public readonly lives: Lives;
+	public readonly lives: PeerHeartbeats;
 	public readonly tails: HandoffTails;
 	public readonly peers: PeerTails;
 	public readonly sweep: Sweep;
@@ -74,7 +74,7 @@ export class ServerParts {
 			() => drivers.tell("onBack"),
 			pace,
 		);
-		const context: TailsContext = {
+		const context: LogContext = {
 			jobId,
 			primaryLogs,
 			spills,
@@ -97,7 +97,7 @@ export class ServerParts {
 		this.peers = new PeerTails(jobId, primaryLogs, spills);
 		this.tails = new HandoffTails(platform, context, this.peers);
 		this.heartbeat = new Heartbeat(platform, presence, this.tails);
-		const lives = new Lives(platform, jobId, presence, this.peers);
+		const lives = new PeerHeartbeats(platform, jobId, presence, this.peers);
 		this.lives = lives;
 		this.requests = new Requests(platform, jobId, messages, drivers, (other) => lives.watchOf(other).readEntry());
 		this.sweep = new Sweep(platform, this.peers, roster, {

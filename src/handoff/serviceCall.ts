@@ -1,9 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { Changes } from "../util/changes";
-import { retried } from "../util/operation";
-import { inOwnThread } from "../util/ownThread";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { retried } from "../util/threads/operation";
+import { inOwnThread } from "../util/threads/ownThread";
 import { Pace } from "../util/pace";
 import { USUAL_SECONDS } from "../util/timing";
 
@@ -43,7 +43,7 @@ export interface CallHooks {
 type Answer<T> = { readonly success: true; readonly value: T } | { readonly success: false; readonly reason: string };
 
 /** The result of {@link callService}. `reason` is the service's error message. */
-export type Attempted<T> = Answer<T> & { readonly attempts: number };
+export type ServiceCallResult<T> = Answer<T> & { readonly attempts: number };
 
 /**
  * Calls MemoryStore or MessagingService until it succeeds or the attempts are used up. A late response to an earlier
@@ -54,10 +54,10 @@ export function callService<T>(
 	{ retries, retrySeconds, timeoutSeconds }: RetryOptions,
 	call: () => T,
 	{ before, isRetryable, isRefusal, patience }: CallHooks = {},
-): Attempted<T> {
+): ServiceCallResult<T> {
 	const { clock } = platform;
 	const deadline = clock() + (patience?.mostSeconds ?? math.huge);
-	const changes = new Changes(platform);
+	const changes = new ConditionVariable(platform);
 	const heard: { answer?: Answer<T>; reason: string } = { reason: "" };
 	let [attempts, failures] = [0, 0];
 	const failed = (reason: string, retryable: boolean): Result<undefined> => {

@@ -1,6 +1,6 @@
 import { Store } from "../backend/store";
 import { OrderedStore } from "../platform/platform";
-import { warnOnce } from "../util/warnings";
+import { warnOnce } from "../util/diagnostics/warnings";
 import { orderedStoreBeside } from "./orderedStores";
 import { decodeScore, encodeScore, Scale, ScoreCodec } from "./scoreCodec";
 

@@ -3,8 +3,8 @@ import { peek } from "../driver/peeking";
 import { Platform } from "../platform/platform";
 import { sentAt } from "../record/inbox/messageIds";
 import { StoredRecord } from "../record/types";
-import { Changes } from "../util/changes";
-import { logWarning } from "../util/warnings";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { logWarning } from "../util/diagnostics/warnings";
 import { Board } from "./board";
 import { UserEntries } from "./userEntries";
 import { UserSync } from "./userSync";
@@ -27,12 +27,12 @@ export class Publisher<T extends object> implements RecordFollower {
 	private readonly platform: Platform;
 	private readonly boards = new Array<Board>();
 	private readonly users = new Map<number, UserSync>();
-	private readonly idle: Changes;
+	private readonly idle: ConditionVariable;
 
 	public constructor(private readonly parts: DriverParts<T>) {
 		const { store } = parts.context;
 		this.platform = store.platform;
-		this.idle = new Changes(store.platform);
+		this.idle = new ConditionVariable(store.platform);
 		store.onWrite = (key, isAnswered) => this.written(key, isAnswered);
 		parts.onSaved.connect((userId, data) => this.saved(userId, data as object | undefined));
 	}

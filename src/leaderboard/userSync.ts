@@ -1,8 +1,8 @@
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
-import { reportBug } from "../util/invariant";
-import { runAll } from "../util/parallel";
-import { BackOff } from "../util/retry";
+import { reportBug } from "../util/diagnostics/invariant";
+import { runAll } from "../util/threads/parallel";
+import { BackOff } from "../util/threads/retry";
 import { UserEntries } from "./userEntries";
 
 /** After this long, a failed write is assumed to be no longer in flight. */

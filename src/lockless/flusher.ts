@@ -7,17 +7,17 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { COPIES, secondsUntilFlush, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { ConflictResolver } from "../recovery/conflictResolver";
-import { KeyMemory, Known, NextTry, Tried } from "../recovery/request";
+import { KeyMemory, AttemptFacts, NextTry, AttemptResult } from "../recovery/request";
 import { ResolverContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
-import { KeyTraffic, storedBytes } from "../session/keyTraffic";
-import { WriteQueue } from "../session/queue";
-import { Operation } from "../util/operation";
-import { BackOff, doubling } from "../util/retry";
+import { KeyTraffic, storedBytes } from "../session/writes/keyTraffic";
+import { WriteQueue } from "../session/writes/writeQueue";
+import { Operation } from "../util/threads/operation";
+import { BackOff, doubling } from "../util/threads/retry";
 import { MOMENT_SECONDS } from "../util/timing";
 import { keptBusy, locklessLocked, lockGivenBack, tooLargeToLock, unknownStoreTime } from "./locklessErrors";
-import { Turnstile } from "./turnstile";
-import { Queued, UpdateQueue } from "./updateQueue";
+import { LockQueue } from "./lockQueue";
+import { QueuedUpdate, UpdateQueue } from "./updateQueue";
 
 /** The backoff for polling another server's transaction: while it holds the lock, and while it is undecided. */
 export const POLLS = { lock: doubling(0.25, 1), pending: doubling(0.5, 2) };
@@ -55,7 +55,7 @@ export interface FlusherParts<T extends object> {
 	/** Serializes the profile's requests. */
 	readonly queue: WriteQueue;
 	/** Applies a queued update to `data` and validates the result. Does not yield. */
-	readonly apply: (update: Queued<T>, data: DeepReadonly<T>) => Result<DeepReadonly<T>>;
+	readonly apply: (update: QueuedUpdate<T>, data: DeepReadonly<T>) => Result<DeepReadonly<T>>;
 	/** Called with the stored record after a flush has read or written it. Does not yield. */
 	readonly onSeen: (record: StoredRecord) => void;
 }
@@ -63,11 +63,11 @@ export interface FlusherParts<T extends object> {
 /** Flushes one lockless profile, and resolves the locks and pending transactions that block it. */
 export class Flusher<T extends object> {
 	public readonly traffic: KeyTraffic;
-	private readonly turnstile: Turnstile;
+	private readonly turnstile: LockQueue;
 
 	public constructor(private readonly parts: FlusherParts<T>) {
 		const { platform, place } = parts.context.store;
-		this.turnstile = new Turnstile(platform, place, parts.key);
+		this.turnstile = new LockQueue(platform, place, parts.key);
 		this.traffic = new KeyTraffic(parts.context, parts.key);
 	}
 
@@ -104,7 +104,7 @@ export class Flusher<T extends object> {
 		return answer;
 	}
 
-	/** Returns true if the request must join the `Turnstile` queue when the key is contended. */
+	/** Returns true if the request must join the `LockQueue` queue when the key is contended. */
 	private queues({ skipsLine }: FlushOrder): boolean {
 		const { isClosing, store } = this.parts.context;
 		return skipsLine !== true && !isClosing && store.traits.isShared && !this.turnstile.hasTicket();
@@ -165,9 +165,9 @@ export class Flusher<T extends object> {
 	private attempt(
 		request: FlushOrder,
 		resolver: ConflictResolver<T>,
-		known: Known,
+		known: AttemptFacts,
 		userIds: ReadonlyArray<number> | undefined,
-	): Result<Tried<FlushAnswer<T>>> {
+	): Result<AttemptResult<FlushAnswer<T>>> {
 		const { context, key, updates, memory, queue, writer, apply, onSeen } = this.parts;
 		const { store, gate } = context;
 		const { platform } = store;

@@ -1,11 +1,11 @@
 import { BatonError } from "../errors";
 import { err, Result } from "../result";
-import { Terms } from "../util/operation";
-import { Retry } from "../util/retry";
-import { Queued } from "./updateQueue";
+import { OperationLimits } from "../util/threads/operation";
+import { Retry } from "../util/threads/retry";
+import { QueuedUpdate } from "./updateQueue";
 
 /** The options for taking a transaction lock on a lockless profile. */
-export interface LockOptions extends Pick<Terms, "deadline" | "isCancelled"> {
+export interface LockOptions extends Pick<OperationLimits, "deadline" | "isCancelled"> {
 	/** Seconds until the lock expires. Omit it for the default. */
 	readonly expires?: number;
 	readonly retry: Retry;
@@ -22,7 +22,7 @@ export function isDefinite(cause: BatonError): boolean {
 
 /** Returns a flush's result, or, if the flush succeeded but dropped one of the `asked` updates, that update's error. */
 export function answerFor<T extends object>(
-	asked: ReadonlyArray<Queued<T>>,
+	asked: ReadonlyArray<QueuedUpdate<T>>,
 	answer: Result<undefined>,
 ): Result<undefined> {
 	const failed = asked.find((update) => update.failed !== undefined)?.failed;

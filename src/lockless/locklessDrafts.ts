@@ -1,11 +1,11 @@
 import { ResolverContext } from "../recovery/context";
-import { dataRedirectOf } from "../session/dataField";
-import { DraftOwner, JoinedDraft, StagedData, unownedDraft } from "../session/editing";
-import { isInStrictCommit, running } from "../util/functionRun";
+import { dataRedirectOf } from "../session/edits/dataField";
+import { DraftOwner, JoinedDraft, StagedData, unownedDraft } from "../session/edits/editing";
+import { isInStrictCommit, running } from "../editing/functionRun";
 import { gameLine } from "../util/gameLine";
-import { opened } from "../util/noYield";
+import { openDrafts } from "../util/noYield";
 import { sameData } from "../util/sameData";
-import { warnOnce } from "../util/warnings";
+import { warnOnce } from "../util/diagnostics/warnings";
 import { Handle, HandleSet } from "./handleSet";
 
 /** A check compares the whole draft, so after this many reads, only each power of two is checked. */
@@ -44,7 +44,7 @@ export class LocklessDrafts<T extends object> implements DraftOwner {
 
 	private open(tables: object, hasChanges: () => boolean): void {
 		const outer = this.hasChanges;
-		opened.push(unownedDraft(tables, () => this.watch(outer)));
+		openDrafts.push(unownedDraft(tables, () => this.watch(outer)));
 		if (outer === undefined) this.reads = 0;
 		if (this.context.gate.isStrict || isInStrictCommit(running.run))
 			this.watch(() => outer?.() === true || hasChanges());

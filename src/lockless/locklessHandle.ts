@@ -1,13 +1,13 @@
-import { DataField, dataFieldOf } from "../session/dataField";
-import { checkEditResult, Draft, EditPath, readEdit, updateFor } from "../session/editing";
-import { FieldChange } from "../session/fields";
+import { DataField, dataFieldOf } from "../session/edits/dataField";
+import { checkEditResult, Draft, EditPath, readEdit, updateFor } from "../session/edits/editing";
+import { FieldChange } from "../session/edits/fields";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Err, err, Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { runOutside } from "../util/deciding";
-import { gameCallsOf } from "../util/gameCalls";
-import { gameLine, standingFor } from "../util/gameLine";
+import { runOutside } from "../editing/runOutside";
+import { gameCallsOf } from "../util/threads/gameCalls";
+import { gameLine, attributeTo } from "../util/gameLine";
 import { Signal } from "../util/signal";
 import { PinningSignal } from "./handleSet";
 import { closedProfile } from "./locklessErrors";
@@ -60,7 +60,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		const closed = this.closedError();
 		return closed !== undefined
 			? err(this.shared.context.gate.refusals.report(closed))
-			: this.shared.update(standingFor(change, update), "profile.edit");
+			: this.shared.update(attributeTo(change, update), "profile.edit");
 	}
 
 	public increment(field: string, amount: number): Result<undefined> {
@@ -73,7 +73,7 @@ export class LocklessHandle<T extends object> implements LocklessProfile<T> {
 		checkColon(this, LocklessHandle);
 		const change = new FieldChange("profile.set", field, value);
 		// Record the caller's line for warnings now, because the update runs again during the flush.
-		const update = standingFor<Change<T>>(gameLine(), (data) => change.appliedTo(data));
+		const update = attributeTo<Change<T>>(gameLine(), (data) => change.appliedTo(data));
 		return this.refusalOf(change) ?? this.shared.update(update, change.what);
 	}
 

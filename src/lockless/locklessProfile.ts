@@ -1,5 +1,5 @@
-import { Draft, EditPath } from "../session/editing";
-import { FieldOf, NumberFieldOf } from "../session/fields";
+import { Draft, EditPath } from "../session/edits/editing";
+import { FieldOf, NumberFieldOf } from "../session/edits/fields";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
 import { BatonSignal } from "../util/signal";

@@ -1,10 +1,10 @@
 import { BatonError } from "../errors";
 import { ResolverContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
-import { Changes } from "../util/changes";
-import { Autosave } from "../session/autosave";
-import { gameCallsOf } from "../util/gameCalls";
-import { logWarning } from "../util/warnings";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { Autosave } from "../session/writes/autosave";
+import { gameCallsOf } from "../util/threads/gameCalls";
+import { logWarning } from "../util/diagnostics/warnings";
 import { LocklessHandle } from "./locklessHandle";
 import { OpenLockless } from "./openLockless";
 
@@ -13,13 +13,13 @@ export class LocklessProfiles<T extends object> {
 	private readonly open = new Map<string, OpenLockless<T>>();
 	/** In the order of their opening. */
 	public all: ReadonlyArray<OpenLockless<T>> = [];
-	private readonly ended: Changes;
+	private readonly ended: ConditionVariable;
 
 	public constructor(
 		private readonly context: ResolverContext<T>,
 		private readonly autosave: Autosave,
 	) {
-		this.ended = new Changes(context.store.platform);
+		this.ended = new ConditionVariable(context.store.platform);
 	}
 
 	public get(key: string): OpenLockless<T> | undefined {

@@ -3,9 +3,9 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
 import { Err, err, ok, Result } from "../result";
-import { Commit, CommitView } from "../session/commit";
-import { extrasOf } from "../session/extras";
-import { Changes } from "../util/changes";
+import { Commit, CommitView } from "../session/commits/commit";
+import { unlistedEditsOf } from "../session/unlistedEdits";
+import { ConditionVariable } from "../util/threads/conditionVariable";
 import {
 	afterRollback,
 	currentRun,
@@ -15,23 +15,23 @@ import {
 	Role,
 	runFunction,
 	running,
-} from "../util/functionRun";
-import { Ran, valueOf } from "../util/noYield";
-import { deliverPending, events } from "../util/pendingEvents";
-import { resultOf } from "../util/promises";
+} from "../editing/functionRun";
+import { CallResult, valueOf } from "../util/noYield";
+import { deliverPending, events } from "../editing/pendingEvents";
+import { resultOf } from "../editing/promises";
 import { sameData } from "../util/sameData";
-import { MAX_TIMEOUTS, TIMEOUT_ERROR } from "../util/scriptTimeouts";
+import { MAX_TIMEOUTS, TIMEOUT_ERROR } from "../util/threads/scriptTimeouts";
 import { FLUSH } from "../util/timing";
-import { WarningCode } from "../util/warningCodes";
-import { logWarning, warnOnce } from "../util/warnings";
+import { WarningCode } from "../util/diagnostics/warningCodes";
+import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { HandleSet } from "./handleSet";
 import { LocklessDrafts } from "./locklessDrafts";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";
 import { checkRepeatable } from "./repeatedEdits";
-import { Change, Queued, UpdateQueue } from "./updateQueue";
+import { Change, QueuedUpdate, UpdateQueue } from "./updateQueue";
 
 /** An update that is not queued yet. `isDue` is false while it waits for the commit whose function made it. */
-export interface Held<T extends object> {
+export interface HeldUpdate<T extends object> {
 	readonly change: Change<T>;
 	/** Identifies the commit that the update has waited for, if any. */
 	readonly extras?: object;
@@ -53,9 +53,9 @@ export class SharedData<T extends object> implements CommitView {
 	protected hasEntry = false;
 	/** While a function given to `update` runs. */
 	protected isUpdating = false;
-	protected readonly changes: Changes;
+	protected readonly changes: ConditionVariable;
 	/** Updates that wait for a commit, and all later ones. */
-	protected held: Array<Held<T>> = [];
+	protected held: Array<HeldUpdate<T>> = [];
 	/** What the store is known to hold, in this server's format. */
 	private base?: DeepReadonly<T>;
 	/** Stands in for the base while this server's commit is being stored. */
@@ -72,7 +72,7 @@ export class SharedData<T extends object> implements CommitView {
 		this.writer = context.store.platform.http.GenerateGUID(false);
 		this.drafts = new LocklessDrafts(context, key, this.handles);
 		this.updates = new UpdateQueue(this.writer);
-		this.changes = new Changes(context.store.platform);
+		this.changes = new ConditionVariable(context.store.platform);
 	}
 
 	// See `CommitView`.
@@ -147,14 +147,14 @@ export class SharedData<T extends object> implements CommitView {
 	}
 
 	private push(change: Change<T>): void {
-		const extras = extrasOf(this.context.store.platform);
+		const extras = unlistedEditsOf(this.context.store.platform);
 		const { data, bases } = this;
 		if (extras === undefined) onRollback(() => this.dropNewest(bases === this.bases ? data : undefined));
 		if (extras === undefined && this.held.isEmpty()) {
 			this.updates.push(change, this.context.store.platform.clock());
 			return;
 		}
-		const update: Held<T> = { change, extras, isDue: extras === undefined };
+		const update: HeldUpdate<T> = { change, extras, isDue: extras === undefined };
 		this.held.push(update);
 		extras?.onEnd((isStored) => {
 			update.isDue = isStored;
@@ -175,7 +175,7 @@ export class SharedData<T extends object> implements CommitView {
 	}
 
 	/** Drops the held updates that fail `stays`, and queues the rest up to the first that still waits for a commit. */
-	protected release(stays: (update: Held<T>) => boolean): void {
+	protected release(stays: (update: HeldUpdate<T>) => boolean): void {
 		const left = this.held.filter(stays);
 		const hasDropped = left.size() < this.held.size();
 		while (left[0]?.isDue === true) this.updates.push(left.shift()!.change, this.context.store.platform.clock());
@@ -233,10 +233,10 @@ export class SharedData<T extends object> implements CommitView {
 		change: Change<T>,
 		data: DeepReadonly<T>,
 		validate: (changed: unknown) => Result<DeepReadonly<T>>,
-	): Ran<Result<DeepReadonly<T>>> {
+	): CallResult<Result<DeepReadonly<T>>> {
 		const { store, gate } = this.context;
 		const [outer, outerRun] = [this.isUpdating, running.lockless];
-		const keeps = (ran: Ran<Result<DeepReadonly<T>>>): boolean => {
+		const keeps = (ran: CallResult<Result<DeepReadonly<T>>>): boolean => {
 			this.isUpdating = outer;
 			running.lockless = outerRun;
 			if (!ran.ok && ran.message === TIMEOUT_ERROR)
@@ -299,7 +299,7 @@ export class SharedData<T extends object> implements CommitView {
 		);
 	}
 
-	private drop(updates: ReadonlyArray<Queued<T>>, code: WarningCode, why: BatonError): void {
+	private drop(updates: ReadonlyArray<QueuedUpdate<T>>, code: WarningCode, why: BatonError): void {
 		for (const update of updates) update.failed = why;
 		logWarning(this.context.store.platform, code, why.message, why);
 	}

@@ -1,5 +1,5 @@
 import { ReservedPhase } from "../session/state";
-import { invariant } from "../util/invariant";
+import { invariant } from "../util/diagnostics/invariant";
 
 export type LocklessState =
 	/** No transaction is using the profile. It flushes normally, or for the last time if `isClosing`. */

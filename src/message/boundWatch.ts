@@ -1,15 +1,15 @@
 import { StoredMessage, StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
 import { readShape } from "../recovery/reading";
-import { runAll } from "../util/parallel";
+import { runAll } from "../util/threads/parallel";
 import { COMMIT, MESSAGES } from "../util/timing";
-import { keepWorking } from "../util/worker";
+import { keepWorking } from "../util/threads/worker";
 
 /** The `MESSAGES.poll` intervals before each check of a message. The last check aborts an undecided transaction. */
 const ROUNDS = [1, 3, 7, math.ceil(COMMIT.coordinator / MESSAGES.poll) - 11];
 
 /** The callbacks of a `BoundWatch`. */
-export interface Findings {
+export interface BoundWatchCallbacks {
 	/** Delivers a message if its transaction committed, or else removes it. Yields. Returns true on success. */
 	readonly conclude: (key: string, message: StoredMessage, isCommitted: boolean) => boolean;
 	/** Called when a message in `record` no longer waits for its transaction. */
@@ -39,7 +39,7 @@ export class BoundWatch<T extends object> {
 
 	public constructor(
 		private readonly context: ResolverContext<T>,
-		private readonly findings: Findings,
+		private readonly findings: BoundWatchCallbacks,
 	) {}
 
 	/** Starts watching a message. Does not yield. */

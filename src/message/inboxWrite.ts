@@ -5,7 +5,7 @@ import { asTransform } from "../record/shape";
 import { COPIES, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
-import { Operation } from "../util/operation";
+import { Operation } from "../util/threads/operation";
 
 /** One attempt to change a record's inbox, regardless of who holds its lock. */
 export interface InboxWrite<D> {

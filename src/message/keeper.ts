@@ -5,7 +5,7 @@ import { invalidRecord } from "../record/recordErrors";
 import { asTransform } from "../record/shape";
 import { StoredMessage } from "../record/types";
 import { err, ok, Result } from "../result";
-import { retried } from "../util/operation";
+import { retried } from "../util/threads/operation";
 import { perPlatform } from "../util/perPlatform";
 import { MESSAGES } from "../util/timing";
 import { carriersOf } from "./carrier";

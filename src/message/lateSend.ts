@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { gameCallsOf, SHUTDOWN_CURE } from "../util/gameCalls";
-import { warnOnce } from "../util/warnings";
+import { gameCallsOf, SHUTDOWN_CURE } from "../util/threads/gameCalls";
+import { warnOnce } from "../util/diagnostics/warnings";
 
 /**
  * Returns the error for a message that is sent after its store has begun to close. It also warns, once for each key,

@@ -6,16 +6,16 @@ import { StoredLock, StoredMessage, StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
 import { readShape } from "../recovery/reading";
 import { err, ok, Result } from "../result";
-import { pauseAfter } from "../util/retry";
-import { withinSeconds } from "../util/timeLimit";
+import { pauseAfter } from "../util/threads/retry";
+import { withinSeconds } from "../util/threads/timeLimit";
 import { HANDOFF } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { BoundWatch, isWaiting } from "./boundWatch";
 import { refuseLateSend } from "./lateSend";
-import { Outbox, Sent, Step } from "./outbox";
+import { Outbox, ConfirmedSend, CommitSend } from "./outbox";
 
 /** What messages need of a driver's other parts. */
-export interface Reach {
+export interface MessengerContext {
 	/** Resolves a user id or a key to a validated key. Errors: `invalid_key`. */
 	keyOf(to: number | string | UserLike): Result<string>;
 	/** Gives the inbox of a record to the session on this server that has the record; false if there is none. */
@@ -61,7 +61,7 @@ export class Messenger<T extends object> {
 
 	public constructor(
 		public readonly context: ResolverContext<T>,
-		private readonly reach: Reach,
+		private readonly reach: MessengerContext,
 	) {
 		this.place = context.store.place;
 		this.outbox = new Outbox(
@@ -108,7 +108,7 @@ export class Messenger<T extends object> {
 	 */
 	public bind(envelope: Envelope, tx: string, again?: StoredMessage, canKeep?: () => boolean): Binding {
 		let message = again;
-		const step: Step = { doubts: again !== undefined ? 1 : 0, canKeep };
+		const step: CommitSend = { doubts: again !== undefined ? 1 : 0, canKeep };
 		const write = (sentAt: number): StoredMessage => (message ??= this.bound(envelope, tx, sentAt));
 		const sent = this.outbox.send(envelope.key, write, envelope.userId, step);
 		if (sent.success) return { message };
@@ -195,7 +195,7 @@ export class Messenger<T extends object> {
 	}
 
 	/** Notifies the holder of a newly stored message. Yields for up to `waitSeconds` until it is applied. */
-	private follow(key: string, { id, outcome, record }: Sent, waitSeconds: number): "applied" | "queued" {
+	private follow(key: string, { id, outcome, record }: ConfirmedSend, waitSeconds: number): "applied" | "queued" {
 		const { store, jobId } = this.context;
 		const { Lock } = record;
 		const { platform } = store;

@@ -1,10 +1,10 @@
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { followOutside } from "../util/deciding";
-import { noteEffect } from "../util/functionRun";
-import { gameCallsOf } from "../util/gameCalls";
-import { inOwnThread } from "../util/ownThread";
+import { followOutside } from "../editing/runOutside";
+import { noteEffect } from "../editing/functionRun";
+import { gameCallsOf } from "../util/threads/gameCalls";
+import { inOwnThread } from "../util/threads/ownThread";
 import { checkOptions, isNumber, Rules, textUpTo } from "../util/options";
 import { Message, SendOptions } from "./message";
 import { Messenger } from "./messenger";

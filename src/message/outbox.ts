@@ -1,29 +1,29 @@
 import { RecordInfo } from "../backend/backend";
 import { isKeyThrottled } from "../backend/throughput";
 import { BatonError } from "../errors";
-import { FoundElsewhere } from "../legacy/importLegacy";
+import { FoundElsewhere } from "../importers/importLegacy";
 import { isAmong } from "../record/inbox/messageIds";
 import { invalidRecord, lockedByLegacy } from "../record/recordErrors";
 import { SendDecision, SendOutcome, SentMessage, sendTo } from "../record/inbox/sendTo";
 import { recordIn } from "../record/shape";
 import { StoredMessage, StoredRecord } from "../record/types";
 import { claimOf, ResolverContext } from "../recovery/context";
-import { findElsewhere } from "../recovery/elsewhere";
+import { findLegacyData } from "../recovery/legacyLookup";
 import { err, ok, Result } from "../result";
 import { reasonOf } from "../util/causes";
-import { Changes } from "../util/changes";
-import { Operation, retried } from "../util/operation";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { Operation, retried } from "../util/threads/operation";
 import { MESSAGES } from "../util/timing";
-import { inOwnThread } from "../util/ownThread";
+import { inOwnThread } from "../util/threads/ownThread";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
 /** How long a message queues before it may be kept in its sender's record instead, and how often that is rechecked. */
 const [LINE_SECONDS, POLL_SECONDS] = [2, 0.25];
 
 /** A message that is confirmed as stored. */
-export interface Sent {
+export interface ConfirmedSend {
 	/** The message's id in the record. It differs from the sent id if another server sent the message earlier. */
 	readonly id: string;
 	readonly outcome: Exclude<SendOutcome, "full">;
@@ -35,7 +35,7 @@ export interface Sent {
 export type WriteMessage = (sentAt: number) => SentMessage;
 
 /** A send that a commit waits for. */
-export interface Step {
+export interface CommitSend {
 	/** The number of writes with this message that may have been stored, or still may be. The outbox updates it. */
 	doubts: number;
 	/** Returns true if the message can be kept in its sender's record instead. */
@@ -50,10 +50,10 @@ interface Sending {
 	readonly write: WriteMessage;
 	/** The recipient, for tagging the record if this message creates it. */
 	readonly userId?: number;
-	readonly step?: Step;
+	readonly step?: CommitSend;
 	/** True while a write with this message is in flight. */
 	isTried?: boolean;
-	readonly reply: Waiter<Result<Sent>>;
+	readonly reply: Waiter<Result<ConfirmedSend>>;
 }
 
 function hasStep(sendings: ReadonlyArray<Sending>): boolean {
@@ -78,19 +78,19 @@ export class Outbox<T extends object> {
 	private held = 0;
 	/** The number of writes that wait for request budget. */
 	private inLine = 0;
-	private readonly sent: Changes;
+	private readonly sent: ConditionVariable;
 
 	/**
 	 * @param takeOver Applies the messages in a record, if the server that had the record has stopped. Yields. Returns
 	 * whether it did.
-	 * @param awaitEarlier As `Reach.awaitEarlier`.
+	 * @param awaitEarlier As `MessengerContext.awaitEarlier`.
 	 */
 	public constructor(
 		private readonly context: ResolverContext<T>,
 		private readonly takeOver: (key: string) => boolean,
 		private readonly awaitEarlier: () => void,
 	) {
-		this.sent = new Changes(context.store.platform);
+		this.sent = new ConditionVariable(context.store.platform);
 	}
 
 	/** Yields until no send is under way, or `deadline` on the platform's clock has passed. Warns of those left in line. */
@@ -122,7 +122,7 @@ export class Outbox<T extends object> {
 	}
 
 	/** Sends a message. Yields until that is answered. Errors: those of `Message.send`. */
-	public send(key: string, write: WriteMessage, userId?: number, step?: Step): Result<Sent> {
+	public send(key: string, write: WriteMessage, userId?: number, step?: CommitSend): Result<ConfirmedSend> {
 		const { platform } = this.context.store;
 		const sending: Sending = { write, userId, step, reply: new Waiter(platform) };
 		this.held += 1;
@@ -202,7 +202,7 @@ export class Outbox<T extends object> {
 			const tried = this.tryOnce(key, sendings, messages, decide, operation);
 			if (!tried.success && tried.error.retryable !== false) mayLand = true;
 			if (!tried.success || tried.value.keep !== "elsewhere") return tried;
-			const found = findElsewhere(this.context, key, userId !== undefined ? [userId] : undefined);
+			const found = findLegacyData(this.context, key, userId !== undefined ? [userId] : undefined);
 			if (!found.success) return found;
 			elsewhere = found.value;
 			return attempt(operation);
@@ -216,13 +216,13 @@ export class Outbox<T extends object> {
 		const decision = answer.value;
 		if (decision.keep === "stale") return;
 		this.tellSaved(key, decision, sendings);
-		const results = sendings.map(({ step }, place): Result<Sent> => {
+		const results = sendings.map(({ step }, place): Result<ConfirmedSend> => {
 			// The outcome is now certain. Any earlier write that accepted a rejected message is stale and will
 			// conflict.
 			if (step !== undefined) step.doubts = 0;
 			return this.resultOf(key, decision, messages[place].Id, place, mayLand);
 		});
-		const hasRoom = (result: Result<Sent>) => result.success || result.error.type !== "inbox_full";
+		const hasRoom = (result: Result<ConfirmedSend>) => result.success || result.error.type !== "inbox_full";
 		sendings.forEach(({ reply }, place) => {
 			if (hasRoom(results[place])) reply.resolve(results[place]);
 		});
@@ -243,7 +243,7 @@ export class Outbox<T extends object> {
 		decide: InboxWrite<SendDecision>["decide"],
 		operation: Operation,
 	): Result<SendDecision | typeof STALE> {
-		let proposed: ReadonlyArray<Step> = [];
+		let proposed: ReadonlyArray<CommitSend> = [];
 		/** The timestamp of the version that the transform's last run saw. */
 		let foundAt = math.huge;
 		let isGivenUp = false;
@@ -309,7 +309,13 @@ export class Outbox<T extends object> {
 	}
 
 	/** Returns the result for the message at index `place` in the batch. */
-	private resultOf(key: string, decision: SendDecision, sent: string, place: number, mayLand: boolean): Result<Sent> {
+	private resultOf(
+		key: string,
+		decision: SendDecision,
+		sent: string,
+		place: number,
+		mayLand: boolean,
+	): Result<ConfirmedSend> {
 		const { store: at, gate } = this.context;
 		const { name: store } = at;
 		if (decision.keep === "invalid") return err(invalidRecord(store, key, decision.reason));

@@ -1,18 +1,18 @@
-import { CommitSide } from "../session/commitSide";
+import { SessionCommits } from "../session/sessionCommits";
 import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
-import { Extras } from "../session/extras";
+import { UnlistedEdits } from "../session/unlistedEdits";
 import { Coordinator } from "../transaction/coordinator";
 import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { busy } from "../transaction/txErrors";
-import { whileDeciding, whileReserved, withExtras } from "../transaction/whileReserved";
-import { stayOutside } from "../util/deciding";
+import { whileDeciding, whileReserved, withUnlistedEdits } from "../transaction/whileReserved";
+import { stayOutside } from "../editing/runOutside";
 import { gameLine } from "../util/gameLine";
 import { POLL_SECONDS } from "../util/timing";
-import { warnOnce } from "../util/warnings";
+import { warnOnce } from "../util/diagnostics/warnings";
 
 /** A purchase that edits more other profiles than this gets a warning. */
 const MAX_QUIET_GUESTS = 3;
@@ -32,7 +32,7 @@ type Wait = () => void;
  * Errors: `busy`, `invalid_data`, `aborted`, `undecided` (resolved in the background), and those of a closed profile.
  */
 export function grant<T extends object>(
-	profile: CommitSide<T>,
+	profile: SessionCommits<T>,
 	id: string,
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
@@ -42,10 +42,10 @@ export function grant<T extends object>(
 	const { platform } = store;
 	stayOutside(platform, what);
 	for (;;) {
-		const extras = new Extras(platform, markers);
+		const extras = new UnlistedEdits(platform, markers);
 		profile.awaitFree();
 		const granted = whileReserved(platform, [profile], busy, () =>
-			withExtras(extras, () => grantReserved(profile, id, what, change, extras)),
+			withUnlistedEdits(extras, () => grantReserved(profile, id, what, change, extras)),
 		);
 		if (!granted.success) {
 			if (granted.error.type === "undecided") platform.task.spawn(() => profile.awaitStored(id) && onStored());
@@ -66,11 +66,11 @@ function withUsage(problem: BatonError): BatonError {
 }
 
 function grantReserved<T extends object>(
-	profile: CommitSide<T>,
+	profile: SessionCommits<T>,
 	id: string,
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
-	extras: Extras,
+	extras: UnlistedEdits,
 ): Result<"stored" | "known" | Wait> {
 	const { store, gate, retry } = profile.context;
 	const { platform } = store;

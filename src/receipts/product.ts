@@ -1,10 +1,10 @@
-import { isNotProcessedYet, reportIgnoredCancel, warnOfReturnedData } from "../data/slips";
-import { changedBy } from "../session/editing";
-import { extrasOf } from "../session/extras";
+import { isNotProcessedYet, reportIgnoredCancel, warnOfReturnedData } from "../editing/resultChecks";
+import { changedBy } from "../session/edits/editing";
+import { unlistedEditsOf } from "../session/unlistedEdits";
 import { OpenProfile } from "../session/openProfile";
-import { FunctionRun } from "../util/functionRun";
+import { FunctionRun } from "../editing/functionRun";
 import { gameLine } from "../util/gameLine";
-import { reportMistake } from "../util/mistakes";
+import { reportMistake } from "../editing/mistakes";
 import { sameData } from "../util/sameData";
 
 /**
@@ -13,7 +13,7 @@ import { sameData } from "../util/sameData";
  */
 export function runProduct(by: Callback, buyer: object, data: object, receipt: ReceiptInfo): object {
 	const { context, live } = OpenProfile.hostOf(buyer)!;
-	const extras = extrasOf(context.store.platform)!;
+	const extras = unlistedEditsOf(context.store.platform)!;
 	let returned: unknown;
 	const after = changedBy(by, data, {
 		owner: OpenProfile.ownerOf(buyer),

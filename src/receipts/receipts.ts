@@ -1,16 +1,16 @@
 import { DataDriver, partsOf } from "../driver/dataDriver";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
-import { BatonError, signed } from "../errors";
+import { BatonError, withPrefix } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
 import { checkDot } from "../util/callStyle";
 import { errorText } from "../util/errorText";
-import { noteCallSite, standingFor } from "../util/gameLine";
+import { noteCallSite, attributeTo } from "../util/gameLine";
 import { checkOptions, isA } from "../util/options";
-import { inOwnThread } from "../util/ownThread";
-import { logWarning } from "../util/warnings";
+import { inOwnThread } from "../util/threads/ownThread";
+import { logWarning } from "../util/diagnostics/warnings";
 import { grant } from "./grant";
 import { runProduct } from "./product";
 
@@ -127,7 +127,7 @@ function isGranted<T extends object>(
 		logWarning(
 			driver.platform,
 			"purchase_deferred",
-			signed(
+			withPrefix(
 				`${what} is not granted yet. Roblox will ask again at the ` +
 					`player's next join or purchase. Cause: ${errorText(why)}`,
 			),
@@ -174,7 +174,7 @@ function process<T extends object>(
 	const given: ReceiptHandler<T> =
 		handler ?? (() => error(`receipts has no function for ${product}; add one to its table`, 0));
 	const change = (data: DeepReadonly<T>): T => runProduct(given, loaded.value, data, receipt) as T;
-	return grant(profile, id, `the function of ${product}`, standingFor(given, change), () => onStored(buyer, receipt));
+	return grant(profile, id, `the function of ${product}`, attributeTo(given, change), () => onStored(buyer, receipt));
 }
 
 /** The profile of the user's newest Player instance. Yields until it is loaded. */

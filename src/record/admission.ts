@@ -6,10 +6,10 @@ import {
 	ImportLegacy,
 	LegacyKeyInfo,
 	LegacyRules,
-} from "../legacy/importLegacy";
-import { compareMigrations } from "../data/migrations";
+} from "../importers/importLegacy";
+import { compareMigrations } from "./migrations";
 import { Claim, Ownership, ownershipOf } from "./ownership";
-import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
+import { DecidedTx, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { countsFor, StoredTail, withTail } from "./tail";
 import { receiptId, withAllIds } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredRecord } from "./types";
@@ -48,13 +48,13 @@ export interface ReadTrade {
  * What the caller of {@link admissionOf} knows besides the stored value. It is fixed before the request, so that every
  * run of the transform uses the same facts.
  */
-export interface Knowledge {
+export interface AdmissionFacts {
 	/**
 	 * The calling server, and what it knows about the lock's holder. Readers omit it, since locks do not block them.
 	 */
 	readonly claim?: Claim;
 	/** The known outcomes of transactions, for resolving a prepared change (`Pending`) in the record. */
-	readonly decided?: ReadonlyArray<Decided>;
+	readonly decided?: ReadonlyArray<DecidedTx>;
 	/** For a read without a lock: the outcome of the trade that the record takes part in. */
 	readonly trade?: ReadTrade;
 	/**
@@ -161,14 +161,14 @@ function made(
 	updatedTime: number | undefined,
 	why: string | undefined,
 	rules: RecordRules,
-	{ claim, elsewhere, keyInfo }: Knowledge,
+	{ claim, elsewhere, keyInfo }: AdmissionFacts,
 ): Admission {
 	const fresh = (
 		data: unknown,
 		keeps?: Readonly<Record<string, unknown>>,
 		ids?: ReadonlyArray<string>,
 	): StoredRecord =>
-		keepingOut(
+		withLegacyLockout(
 			{ Data: data, Meta: { Turn: 0, Migrations: rules.migrations, TransactionIds: ids } },
 			rules.importLegacy,
 			keeps,
@@ -257,7 +257,7 @@ export function withTaken(
  * Removes `Meta.PendingTransaction` if it refers to the trade in `trade` or `abandons`, and applies the result in
  * `trade`. Returns undefined if it refers to another trade, or is malformed.
  */
-function withoutPointer(record: StoredRecord, { trade, abandons }: Knowledge): StoredRecord | undefined {
+function withoutPointer(record: StoredRecord, { trade, abandons }: AdmissionFacts): StoredRecord | undefined {
 	const pointer = record.Meta.PendingTransaction as unknown;
 	if (pointer === undefined) return record;
 	const token = typeIs(pointer, "table") ? (pointer as { Token?: unknown }).Token : undefined;
@@ -274,7 +274,7 @@ export function admissionOf(
 	value: unknown,
 	updatedTime: number | undefined,
 	rules: RecordRules,
-	known: Knowledge,
+	known: AdmissionFacts,
 ): Admission {
 	const { claim } = known;
 	const shape = shapeOf(value);
@@ -287,7 +287,7 @@ export function admissionOf(
 	}
 	const settled = settleDecided(shape.record, known.decided);
 	// If the game set `importLegacy` after this record was created, add the fields that lock the old library out.
-	const record = keepingOut(settled, rules.importLegacy);
+	const record = withLegacyLockout(settled, rules.importLegacy);
 	const { Lock } = record;
 	const owner: Ownership =
 		claim !== undefined && Lock !== undefined ? ownershipOf(Lock, updatedTime, claim) : { verdict: "free" };
@@ -324,14 +324,14 @@ export function admissionOf(
  * Adds the fields that keep servers with the old library from using the record, if the import format has any, and sets
  * `Meta.ImportsMissing` if it imports from another store. `keeps` are fields to preserve from the old value. Pure.
  */
-export function keepingOut(
+export function withLegacyLockout(
 	record: StoredRecord,
 	importLegacy: ImportLegacy<unknown> | undefined,
 	keeps: Readonly<Record<string, unknown>> = {},
 ): StoredRecord {
 	const { library, keepOut, find } = formatOf(importLegacy) ?? {};
 	if (find !== undefined && record.Meta.ImportsMissing !== true) {
-		return keepingOut({ ...record, Meta: { ...record.Meta, ImportsMissing: true } }, importLegacy, keeps);
+		return withLegacyLockout({ ...record, Meta: { ...record.Meta, ImportsMissing: true } }, importLegacy, keeps);
 	}
 	if (keepOut === undefined || record.Meta.KeepsOut === library) return record;
 	const { Lock, Pending, Meta } = record;
@@ -340,7 +340,7 @@ export function keepingOut(
 }
 
 /** The input of {@link acquire}. */
-export interface AcquireRequest extends Knowledge, RecordRules {
+export interface AcquireRequest extends AdmissionFacts, RecordRules {
 	/** The caller, with a token that no other acquisition uses. */
 	readonly claim: Claim;
 	/** Unix seconds by this server's wall clock. */

@@ -1,4 +1,4 @@
-import { invariant } from "../util/invariant";
+import { invariant } from "../util/diagnostics/invariant";
 import { StoredRecord } from "./types";
 
 function hasTwoCommits(record: StoredRecord | undefined): boolean {

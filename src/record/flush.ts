@@ -1,8 +1,8 @@
 import { BatonError } from "../errors";
 import { Result } from "../result";
-import { Admitted, Admission, admissionOf, Knowledge, RecordRules } from "./admission";
-import { Delivered, withDelivered, withInbox } from "./inbox/inbox";
-import { laneOf, lanesAfter } from "./lanes";
+import { Admitted, Admission, admissionOf, AdmissionFacts, RecordRules } from "./admission";
+import { DeliveryResult, withDelivered, withInbox } from "./inbox/inbox";
+import { flushPositionOf, flushNumbersAfter } from "./flushNumbers";
 import { Claim } from "./ownership";
 import { StoredLock, StoredRecord } from "./types";
 
@@ -15,7 +15,7 @@ export interface NumberedUpdate {
 }
 
 /** The input of {@link flush}. */
-export interface FlushRequest extends Knowledge, RecordRules {
+export interface FlushRequest extends AdmissionFacts, RecordRules {
 	/** Identifies this server. `token` is the token for the lock that `lock` requests, or empty without `lock`. */
 	readonly claim: Claim;
 	/** Unix seconds by this server's wall clock. */
@@ -30,7 +30,7 @@ export interface FlushRequest extends Knowledge, RecordRules {
 	/** All updates that are not acknowledged yet, oldest first. */
 	readonly updates: ReadonlyArray<NumberedUpdate>;
 	/** Returns a record's migrated and validated data, with its inbox messages applied. Pure. */
-	readonly deliver: (record: StoredRecord) => Result<Delivered>;
+	readonly deliver: (record: StoredRecord) => Result<DeliveryResult>;
 	/** If set, the write also takes a transaction lock. `expires` overrides its lifetime, in seconds. */
 	readonly lock?: { readonly expires?: number };
 	/**
@@ -125,7 +125,7 @@ function onRecord(admitted: Admitted, request: FlushRequest): FlushDecision {
 	const { claim, updates, writer, lock, migrations } = request;
 	const { isSettled, took } = admitted;
 	const { Meta: meta } = admitted.record;
-	const lane = laneOf(meta, writer, updates[0]?.number);
+	const lane = flushPositionOf(meta, writer, updates[0]?.number);
 	if ("floor" in lane) return { keep: "renumber", floor: lane.floor };
 	const delivered = request.deliver(admitted.record);
 	if (!delivered.success) return { keep: "refused", problem: delivered.error };
@@ -136,7 +136,7 @@ function onRecord(admitted: Admitted, request: FlushRequest): FlushDecision {
 	const isClean = after.count === 0 && taken.isEmpty();
 	if (isClean && lock === undefined && !isSettled && took === undefined && !closes) return { keep: "clean", data };
 	const turn = lock !== undefined ? meta.Turn + 1 : meta.Turn;
-	const lanes = lanesAfter(meta, {
+	const lanes = flushNumbersAfter(meta, {
 		writer,
 		stamp: after.count > 0 ? request.stamp : undefined,
 		closes,

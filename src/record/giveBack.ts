@@ -1,4 +1,4 @@
-import { admissionOf, Knowledge, RecordRules } from "./admission";
+import { admissionOf, AdmissionFacts, RecordRules } from "./admission";
 import { shapeOf } from "./shape";
 import { StoredRecord } from "./types";
 
@@ -10,7 +10,7 @@ export interface GiveBackRequest {
 	 * Set if it is unknown whether the load's write was applied. If no record exists, one is created with these rules
 	 * and with `token` as its `ReleasedToken`, so that the load's write changes nothing if it arrives later.
 	 */
-	readonly fresh?: RecordRules & Pick<Knowledge, "elsewhere" | "keyInfo">;
+	readonly fresh?: RecordRules & Pick<AdmissionFacts, "elsewhere" | "keyInfo">;
 }
 
 /** The result of {@link giveBack}. `cleared` is true if the write removes a lock, and does not only store the token. */
@@ -25,7 +25,7 @@ export type GiveBackDecision =
 function released(
 	value: unknown,
 	token: string,
-	rules: RecordRules & Pick<Knowledge, "elsewhere" | "keyInfo">,
+	rules: RecordRules & Pick<AdmissionFacts, "elsewhere" | "keyInfo">,
 ): StoredRecord | undefined {
 	// Use an identity that can take no lock, so that a value that the old library has locked stays unchanged.
 	const nobody = { jobId: "", token: "", hasStoreTime: false, wallNow: 0, ttlSeconds: math.huge, skewSeconds: 0 };

@@ -1,4 +1,4 @@
-import { Decided, settleDecided, shapeOf } from "./shape";
+import { DecidedTx, settleDecided, shapeOf } from "./shape";
 import { hasId, withAllIds } from "./transactionIds";
 import { StoredLock, StoredPending, StoredRecord } from "./types";
 import { DataPart } from "./write";
@@ -105,7 +105,7 @@ export type EndDecision = { readonly write: StoredRecord } | { readonly write?: 
  */
 export function endLockless(
 	value: unknown,
-	{ token, aborted }: { readonly token: string; readonly aborted?: Decided },
+	{ token, aborted }: { readonly token: string; readonly aborted?: DecidedTx },
 ): EndDecision {
 	const shape = shapeOf(value);
 	if (shape.kind !== "record") return { keep: "done" };

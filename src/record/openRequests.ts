@@ -1,4 +1,4 @@
-import { OPEN_REQUESTS, ownMigrations } from "../data/migrations";
+import { OPEN_REQUESTS, ownMigrations } from "./migrations";
 import { StoredRecord } from "./types";
 
 // A player's open escrow requests are stored inside `Data`, so that every save, log write and trade, even by another

@@ -1,4 +1,4 @@
-import { Validator, Refused } from "../data/check/storable";
+import { Validator, InvalidValue } from "../data/check/storable";
 import { hasEnvelope, withoutRequests, withRequests } from "./openRequests";
 import { Attachments, Codec, Unpacked, withCarried } from "./payload";
 
@@ -68,7 +68,7 @@ export class Payloads {
 	 * Adds Baton's extra fields to validated data, and checks the result's size. It keeps those of `before` unless
 	 * `attached` is given.
 	 */
-	public close(data: object, before: unknown, attached?: Attachments): { readonly payload: object } | Refused {
+	public close(data: object, before: unknown, attached?: Attachments): { readonly payload: object } | InvalidValue {
 		const known = this.parts.get(before as object);
 		const was =
 			known !== undefined

@@ -1,11 +1,11 @@
-import { SHARED } from "../data/migrations";
+import { SHARED } from "./migrations";
 import { BatonError, ErrorType } from "../errors";
-import { formatOf, LegacyRules } from "../legacy/importLegacy";
+import { formatOf, LegacyRules } from "../importers/importLegacy";
 import { DataGate } from "./dataGate";
 import { StoredLock } from "./types";
 import { holderOf } from "./write";
 
-export { IMPORT_ADVICE } from "../legacy/importLegacy";
+export { IMPORT_ADVICE } from "../importers/importLegacy";
 
 function untouched(kind: ErrorType, store: string, key: string, what: string): BatonError {
 	return new BatonError(kind, `Baton: "${key}" in store "${store}" ${what}. Baton did not change the record.`, {

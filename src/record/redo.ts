@@ -1,7 +1,7 @@
 import { TAILS } from "../util/timing";
 import { RecordRules, refusalOf } from "./admission";
 import { Claim, ownershipOf, proofOf } from "./ownership";
-import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
+import { DecidedTx, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { packPending } from "./sharedPending";
 import { countsFor, StoredTail, withTail } from "./tail";
 import { StoredPointer, StoredRecord } from "./types";
@@ -19,7 +19,7 @@ export interface EndedTrade {
  * `Pending`, which `decided` resolves, or a pointer to its journal, which `trade` resolves.
  */
 export interface OldCommit {
-	readonly decided?: ReadonlyArray<Decided>;
+	readonly decided?: ReadonlyArray<DecidedTx>;
 	readonly trade?: EndedTrade;
 	readonly isJournalGone?: boolean;
 }

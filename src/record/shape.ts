@@ -176,19 +176,19 @@ export function shapeOf(value: unknown): Shape {
 const RELEASED_SEQ = 0;
 
 /** The final outcome of a transaction. */
-export type Outcome = "committed" | "aborted";
+export type TxOutcome = "committed" | "aborted";
 
 /** A transaction whose outcome is known, but whose prepared data may still be in some records. */
-export interface Decided {
+export interface DecidedTx {
 	readonly id: string;
-	readonly outcome: Outcome;
+	readonly outcome: TxOutcome;
 }
 
 /**
  * Applies or drops the record's prepared data (`Pending`) if `decided` has that transaction's outcome. A commit also
  * replaces `Meta.Migrations` with those of `Pending`, and adds its ids to `Meta.TransactionIds`. Pure.
  */
-export function settleDecided(record: StoredRecord, decided: ReadonlyArray<Decided> = []): StoredRecord {
+export function settleDecided(record: StoredRecord, decided: ReadonlyArray<DecidedTx> = []): StoredRecord {
 	const { Pending } = record;
 	const known = Pending !== undefined ? decided.find(({ id }) => id === Pending.Id) : undefined;
 	if (Pending === undefined || known === undefined) return record;

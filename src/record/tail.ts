@@ -1,5 +1,5 @@
 import { withoutMessages } from "./inbox/inbox";
-import { Patch, patched } from "../data/patch";
+import { Patch, patched } from "../data/diff/patch";
 import { Carried, listIn, withCarried } from "./payload";
 import { StoredLock, StoredRecord } from "./types";
 

@@ -35,7 +35,7 @@ export const COPIES = {
 /**
  * Pairs of an expiry time on the store's clock, and the bytes that count against the quota until then. Oldest first.
  */
-export type Writes = StoredTraffic["Earlier"];
+export type RecentWrites = StoredTraffic["Earlier"];
 
 function isWrite(write: unknown): boolean {
 	return typeIs(write, "table") && [0, 1].every((index) => typeIs((write as Array<unknown>)[index], "number"));
@@ -49,7 +49,7 @@ function isTraffic(value: unknown): value is StoredTraffic {
 }
 
 /** Returns the writes that count against a key's quota, including the last one, which happened at `writtenAt`. Pure. */
-export function writesOf(traffic: StoredTraffic | undefined, writtenAt: number): Writes {
+export function writesOf(traffic: StoredTraffic | undefined, writtenAt: number): RecentWrites {
 	if (!isTraffic(traffic)) return [];
 	const last = math.ceil(writtenAt / SLOT_SECONDS) * SLOT_SECONDS + WINDOW_SECONDS;
 	const writes = traffic.Earlier.filter(([ends]) => ends > writtenAt && ends < last);
@@ -86,7 +86,7 @@ export function roomFor(copies: number, bytes: number): number {
 }
 
 /** Returns the seconds from `now` until the key's quota has room for `bytes`, or 0 if it never will. Pure. */
-export function secondsUntilFree(writes: Writes, now: number, bytes: number): number {
+export function secondsUntilFree(writes: RecentWrites, now: number, bytes: number): number {
 	let room = WRITE_BYTES - bytes;
 	for (let index = writes.size() - 1; index >= 0 && room >= 0; index--) {
 		const [ends, used] = writes[index];

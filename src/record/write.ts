@@ -1,6 +1,6 @@
 import { LockHolder } from "../errors";
 import { withoutMessages } from "./inbox/inbox";
-import { Decided, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
+import { DecidedTx, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
 import { hasId, withId } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredPointer, StoredRecord } from "./types";
 
@@ -28,7 +28,7 @@ export type Refusal =
 	| "behind";
 
 /** The change that a write makes to the record, once its lock has been checked. Must be pure. */
-export type Body = (record: StoredRecord) => StoredRecord | Refusal;
+export type RecordChange = (record: StoredRecord) => StoredRecord | Refusal;
 
 /** Why a write left the record as it is. */
 export type Kept =
@@ -40,7 +40,7 @@ export type Kept =
 	| { readonly keep: "lost"; readonly why: LostReason; readonly holder?: LockHolder; readonly record?: StoredRecord };
 
 /** Why, and to whom, a lock was lost. */
-export type Lost = Pick<Extract<Kept, { readonly keep: "lost" }>, "why" | "holder">;
+export type LockLoss = Pick<Extract<Kept, { readonly keep: "lost" }>, "why" | "holder">;
 
 export type WriteDecision = { readonly write: StoredRecord } | ({ readonly write?: undefined } & Kept);
 
@@ -51,9 +51,9 @@ export type WriteDecision = { readonly write: StoredRecord } | ({ readonly write
  * Safe to repeat or apply late: the stored lock must have this write's `Token` and `Turn` and a lower `Seq`, or be one
  * of the earlier locks in `adopts`. So it is applied once, never over a later write, and never in another session.
  */
-export function writeUnderLock(value: unknown, request: WriteRequest, body: Body): WriteDecision {
+export function writeUnderLock(value: unknown, request: WriteRequest, body: RecordChange): WriteDecision {
 	const { token, turn, seq, time, presence, releases, adopts } = request;
-	const standing = standingOf(value, request);
+	const standing = writeStatusOf(value, request);
 	switch (standing.kind) {
 		case "lost":
 			return { keep: "lost", why: standing.why, holder: standing.holder, record: standing.record };
@@ -113,7 +113,7 @@ export interface WriteId extends KnownLock {
 	 * The outcomes of transactions whose prepared data may still be in the record, so that this write can apply or drop
 	 * it.
 	 */
-	readonly decided?: ReadonlyArray<Decided>;
+	readonly decided?: ReadonlyArray<DecidedTx>;
 }
 
 /**
@@ -137,7 +137,7 @@ export interface Adoption {
  * - `mine`, `superseded`, `released`: this write, a later one, or the session's release is already stored.
  * - `lost`: the session no longer holds the lock.
  */
-export type Standing =
+export type WriteStatus =
 	| { readonly kind: "accept" | "mine" | "superseded"; readonly record: StoredRecord; readonly lock: StoredLock }
 	| { readonly kind: "adopt"; readonly record: StoredRecord }
 	| { readonly kind: "released"; readonly record: StoredRecord }
@@ -187,7 +187,7 @@ function isAdopted({ adopts }: WriteId, token: string | undefined, turn: number)
  * value. The stored lock must have the same `Token` and `Turn` and a lower sequence number, or be an earlier lock of
  * the same session that this write replaces (rule 1.1). Pure.
  */
-export function standingOf(value: unknown, id: WriteId): Standing {
+export function writeStatusOf(value: unknown, id: WriteId): WriteStatus {
 	const shape = shapeOf(value);
 	if (shape.kind === "nothing") return { kind: "lost", why: "gone" };
 	if (shape.kind === "other") return { kind: "lost", why: "invalid" };
@@ -230,7 +230,7 @@ export interface DataPart {
 }
 
 /** The record change for a lock renewal or release, which leaves the data as it is. */
-export const lockOnly: Body = (record) => record;
+export const lockOnly: RecordChange = (record) => record;
 
 function withPart(record: StoredRecord, { data, migrations, messages }: DataPart): StoredRecord {
 	const { Meta } = messages !== undefined ? withoutMessages(record, messages) : record;
@@ -238,7 +238,7 @@ function withPart(record: StoredRecord, { data, migrations, messages }: DataPart
 }
 
 /** Returns the record change for a save. It is rejected while the record has an undecided trade or transaction. */
-export function saving(part: DataPart): Body {
+export function saving(part: DataPart): RecordChange {
 	return (record) => (isUnresolved(record) ? "unresolved" : withPart(record, part));
 }
 
@@ -246,7 +246,7 @@ export function saving(part: DataPart): Body {
  * Returns the record change for a transaction that affects only this record, and so commits in one write. It stores the
  * transaction's `id`, by which a retry recognizes the write, and the game's id `once`.
  */
-export function savingOnce(id: string, part: DataPart, once = id): Body {
+export function savingOnce(id: string, part: DataPart, once = id): RecordChange {
 	return (record) => {
 		if (hasId(record, id)) return "mine";
 		if (isUnresolved(record)) return "unresolved";
@@ -260,7 +260,7 @@ export function savingOnce(id: string, part: DataPart, once = id): Body {
  * Returns the record change for phase one of a transaction. It stores the session's current data, and the new data as
  * `Pending`. A later load applies that if the transaction committed, and aborts it if it is undecided.
  */
-export function preparing(pending: StoredPending, part: DataPart): Body {
+export function preparing(pending: StoredPending, part: DataPart): RecordChange {
 	return (record) => {
 		if (record.Pending?.Id === pending.Id) return "mine";
 		if (isUnresolved(record)) return "unresolved";
@@ -278,7 +278,7 @@ export function isPointerTo(stored: StoredPointer | undefined, pointer: StoredPo
  * the journal, which every later load checks first. It is rejected if `Meta.RefusedTransaction` names this trade, even
  * after the journal is gone.
  */
-export function preparingTrade(id: string, pointer: StoredPointer, part: DataPart): Body {
+export function preparingTrade(id: string, pointer: StoredPointer, part: DataPart): RecordChange {
 	return (record) => {
 		if (isPointerTo(record.Meta.PendingTransaction, pointer)) return "mine";
 		if (record.Meta.RefusedTransaction === pointer.Token) return "refused";
@@ -299,7 +299,7 @@ export type TradeOutcome = { readonly data: unknown; readonly ids: ReadonlyArray
  * After an abort, a record without the pointer is written too, so that the higher `Seq` blocks a delayed prepare. That
  * `Seq` also invalidates the session's logged changes, so the write saves the `prepared` data (rule T2.2).
  */
-export function settlingTrade(pointer: StoredPointer, outcome: TradeOutcome, prepared?: DataPart): Body {
+export function settlingTrade(pointer: StoredPointer, outcome: TradeOutcome, prepared?: DataPart): RecordChange {
 	return (record) => {
 		const points = isPointerTo(record.Meta.PendingTransaction, pointer);
 		if (isUnresolved(record) && !points) return "unresolved";

@@ -1,7 +1,7 @@
 import { withInbox } from "../record/inbox/inbox";
 import { StoredRecord } from "../record/types";
-import { runAll } from "../util/parallel";
-import { withinSeconds } from "../util/timeLimit";
+import { runAll } from "../util/threads/parallel";
+import { withinSeconds } from "../util/threads/timeLimit";
 import { COMMIT } from "../util/timing";
 import { MarkerStore } from "./markerStore";
 

@@ -1,5 +1,5 @@
 import { BatonError } from "../errors";
-import { FoundElsewhere } from "../legacy/importLegacy";
+import { FoundElsewhere } from "../importers/importLegacy";
 import { Admitted, Obstacle, ReadTrade } from "../record/admission";
 import { Claim } from "../record/ownership";
 import {
@@ -10,19 +10,19 @@ import {
 	unreadElsewhere,
 	unresolvedTransaction,
 } from "../record/recordErrors";
-import { Outcome } from "../record/shape";
+import { TxOutcome } from "../record/shape";
 import { StoredLock, StoredPending } from "../record/types";
 import { err, ok, Result } from "../result";
-import { retried } from "../util/operation";
-import { ONE_TRY } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { ONE_TRY } from "../util/threads/retry";
 import { COMMIT } from "../util/timing";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import { claimOf, ResolverContext } from "./context";
-import { findElsewhere } from "./elsewhere";
+import { findLegacyData } from "./legacyLookup";
 import { entryOf, isJournal, isSettled } from "./journal";
 import { readRecord } from "./journalStore";
 import { isPointer, Recovery } from "./recovery";
-import { Known, ResolveRequest, Step, Tried } from "./request";
+import { AttemptFacts, ResolveRequest, NextAction, AttemptResult } from "./request";
 import { LockTakeover } from "./takeover";
 import { reportLegacyLock } from "./takeoverReport";
 import { txTokens } from "./txLock";
@@ -68,7 +68,7 @@ export class ConflictResolver<T extends object> {
 	}
 
 	/** Calls `attempt` until it succeeds. Yields. Errors: that of `pause`, or one that no retry can fix. */
-	public run<R>(attempt: (known: Known) => Result<Tried<R>>): Result<R> {
+	public run<R>(attempt: (known: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
 		const result = this.tries(attempt);
 		this.takeover.stop();
 		return result;
@@ -83,7 +83,7 @@ export class ConflictResolver<T extends object> {
 		if (tookLegacy !== undefined) reportLegacyLock(this.context, this.request.key, tookLegacy);
 	}
 
-	private tries<R>(attempt: (known: Known) => Result<Tried<R>>): Result<R> {
+	private tries<R>(attempt: (known: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
 		for (let tries = 1; ; tries++) {
 			let step = this.takeover.prepare();
 			let obstacle: Obstacle | undefined;
@@ -110,7 +110,7 @@ export class ConflictResolver<T extends object> {
 	 * Builds the input for the next attempt: this server's identity and clocks, which lock it may take, the holder's
 	 * logged changes, and the trade and transaction outcomes that earlier attempts looked up. Does not yield.
 	 */
-	private knowledge(): Known {
+	private knowledge(): AttemptFacts {
 		const { request, expiredTxTurn, trade, orphan, abandons, elsewhere, takeover } = this;
 		const { silentToken, proof, tail, holds } = takeover.beginTry() ?? {};
 		const { store, observer } = this.context;
@@ -145,7 +145,7 @@ export class ConflictResolver<T extends object> {
 		return this.request.purpose === "load" || this.request.purpose === "sweep";
 	}
 
-	private clear(obstacle: Obstacle, known: Known): Step {
+	private clear(obstacle: Obstacle, known: AttemptFacts): NextAction {
 		const { key, userIds } = this.request;
 		const { name } = this.context.store;
 		switch (obstacle.keep) {
@@ -156,7 +156,7 @@ export class ConflictResolver<T extends object> {
 				return { again: locked, atOnce: obstacle.needsStoreTime && this.learnsTime() };
 			}
 			case "elsewhere": {
-				const found = findElsewhere(this.context, key, userIds);
+				const found = findLegacyData(this.context, key, userIds);
 				if (!found.success)
 					return this.takesRecord() ? { again: found.error, atOnce: false } : { failed: found.error };
 				this.elsewhere = found.value;
@@ -184,7 +184,7 @@ export class ConflictResolver<T extends object> {
 		}
 	}
 
-	private held(lock: StoredLock, needsStoreTime: boolean, needsPresence: boolean): Step {
+	private held(lock: StoredLock, needsStoreTime: boolean, needsPresence: boolean): NextAction {
 		const { context, request } = this;
 		const again = lockedElsewhere(context.store.name, request.key, lock, request.waitsForLock);
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
@@ -219,7 +219,7 @@ export class ConflictResolver<T extends object> {
 	}
 
 	/** Finds out how the record's pending transaction ended, so that the next try can apply or drop it. */
-	private undecided(pending: StoredPending, updatedTime: number | undefined): Step {
+	private undecided(pending: StoredPending, updatedTime: number | undefined): NextAction {
 		const { request, context } = this;
 		const { decisions } = request.memory;
 		const again = unresolvedTransaction(context.store.name, request.key);
@@ -242,7 +242,7 @@ export class ConflictResolver<T extends object> {
 	 * the record aborts it at once, and other writers do so after its timeout. Returns undefined while it may still
 	 * commit.
 	 */
-	private outcomeOf(pending: StoredPending, updatedTime: number | undefined): Result<Outcome | undefined> {
+	private outcomeOf(pending: StoredPending, updatedTime: number | undefined): Result<TxOutcome | undefined> {
 		const { context, request } = this;
 		const { markers, retry, store } = context;
 		if (this.takesRecord()) return markers.decide(pending.Id, "aborted", ONE_TRY);
@@ -267,7 +267,7 @@ export class ConflictResolver<T extends object> {
 	 * `peek` only reads that journal. Other callers abort the trade if it is undecided, and write its outcome to the
 	 * record.
 	 */
-	private traded(pointer: unknown, { claim, tail }: Known): Step {
+	private traded(pointer: unknown, { claim, tail }: AttemptFacts): NextAction {
 		const { context, request } = this;
 		const again = unresolvedTransaction(context.store.name, request.key);
 		if (request.purpose === "fetch" || request.purpose === "peek") return this.readJournal(pointer, again);
@@ -287,7 +287,7 @@ export class ConflictResolver<T extends object> {
 		return { again, atOnce: true };
 	}
 
-	private readJournal(pointer: unknown, unresolved: BatonError): Step {
+	private readJournal(pointer: unknown, unresolved: BatonError): NextAction {
 		if (!isPointer(pointer)) return { failed: unresolved };
 		const found = readRecord(this.context.store, pointer.Key);
 		if (!found.success) return { failed: found.error };

@@ -5,8 +5,8 @@ import { MessageRules } from "../record/inbox/messageRules";
 import { Claim } from "../record/ownership";
 import { PlayedWeek } from "../record/tail";
 import { StoredRecord } from "../record/types";
-import { Metric } from "../util/metrics";
-import { Retry } from "../util/retry";
+import { Metric } from "../util/diagnostics/metrics";
+import { Retry } from "../util/threads/retry";
 import { MarkerStore } from "./markerStore";
 
 /** The services and settings for reading and writing one driver's records. */

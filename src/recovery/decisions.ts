@@ -1,10 +1,10 @@
-import { Decided, Outcome } from "../record/shape";
+import { DecidedTx, TxOutcome } from "../record/shape";
 
 /**
  * A transaction's outcome, with callbacks that tell its coordinator when this record no longer needs the marker, the
  * key in which that outcome is stored.
  */
-interface Noted extends Decided {
+interface Noted extends DecidedTx {
 	/** Called when an acknowledged write has applied or dropped the transaction's prepared data. */
 	readonly onClean: () => void;
 	/** Called instead of `onClean` if the profile closes before that write. */
@@ -23,18 +23,18 @@ export class Decisions {
 	public noted: ReadonlyArray<Noted> = [];
 
 	/** Adds a decision. Exactly one of the callbacks is called, once. Does not yield. */
-	public note(decided: Decided, onClean: () => void, onGivenUp: () => void): void {
+	public note(decided: DecidedTx, onClean: () => void, onGivenUp: () => void): void {
 		this.noted = [...this.noted, { ...decided, onClean, onGivenUp }];
 	}
 
 	/** Adds the outcome of another server's transaction, which needs no callbacks. Does not yield. */
-	public find(id: string, outcome: Outcome): void {
+	public find(id: string, outcome: TxOutcome): void {
 		if (this.noted.some((each) => each.id === id)) return;
 		this.note({ id, outcome }, nobody, nobody);
 	}
 
 	/** Removes the given decisions, because a write that applied them was acknowledged. Does not yield. */
-	public seenClean(named: ReadonlyArray<Decided>): void {
+	public seenClean(named: ReadonlyArray<DecidedTx>): void {
 		const seen = this.noted.filter((each) => named.includes(each));
 		if (seen.isEmpty()) return;
 		this.noted = this.noted.filter((each) => !seen.includes(each));

@@ -1,8 +1,8 @@
 import { ReadRecord } from "../backend/backend";
 import { Store } from "../backend/store";
 import { ok, Result } from "../result";
-import { retried } from "../util/operation";
-import { DEFAULT_RETRY } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { DEFAULT_RETRY } from "../util/threads/retry";
 import { DAY_SECONDS } from "../util/timing";
 import { isAnyJournal, Journal, JournalDecision } from "./journal";
 import { changeJournal } from "./journalStore";

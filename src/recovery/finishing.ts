@@ -1,15 +1,15 @@
 import { internalsOf } from "../handoff/handoff";
-import { evidenceOf } from "../handoff/lifeWatch";
+import { evidenceOf } from "../handoff/crashDetector";
 import { Admitted, admissionOf, Obstacle } from "../record/admission";
 import { asTransform, FENCED_SEQ, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
-import { FoundTails, tailFor, TailKey } from "../tails/generation";
-import { invariant } from "../util/invariant";
+import { FoundTails, tailFor, TailKey } from "../wal/generation";
+import { invariant } from "../util/diagnostics/invariant";
 import { SWEEP } from "../util/timing";
 import { ConflictResolver } from "./conflictResolver";
-import { KeyMemory, Known } from "./request";
+import { KeyMemory, AttemptFacts } from "./request";
 import { ResolverContext } from "./context";
 import { readShape } from "./reading";
 
@@ -39,7 +39,7 @@ export function finishRecord<T extends object>(
 	const lock = shape.kind === "record" ? shape.record.Lock : undefined;
 	if (lock?.JobId !== jobId || lock.Tx === true) return true;
 	if (internalsOf(context.observer!).lives.watchOf(jobId).isBack(silentAt) !== false) return false;
-	const decide = (value: unknown, heldTime: number | undefined, known: Known): Decision => {
+	const decide = (value: unknown, heldTime: number | undefined, known: AttemptFacts): Decision => {
 		const now = shapeOf(value);
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};
 		const admission = admissionOf(value, heldTime, gate.rules, { ...known, sparesTail: false });

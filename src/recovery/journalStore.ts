@@ -1,8 +1,8 @@
 import { ReadRecord } from "../backend/backend";
 import { Store } from "../backend/store";
 import { ok, Result } from "../result";
-import { retried } from "../util/operation";
-import { quickFor } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { quickFor } from "../util/threads/retry";
 import { COMMIT } from "../util/timing";
 import { JournalDecision } from "./journal";
 

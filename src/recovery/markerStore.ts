@@ -1,20 +1,20 @@
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
-import { Outcome } from "../record/shape";
+import { TxOutcome } from "../record/shape";
 import { err, ok, Result } from "../result";
-import { retried } from "../util/operation";
-import { DEFAULT_RETRY, Retry } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { DEFAULT_RETRY, Retry } from "../util/threads/retry";
 
 /** The result of {@link decideMarker}. */
 export type MarkerDecision =
-	| { readonly write: Outcome }
+	| { readonly write: TxOutcome }
 	/** The transaction was already decided. */
-	| { readonly write?: undefined; readonly keep: "decided"; readonly outcome: Outcome }
+	| { readonly write?: undefined; readonly keep: "decided"; readonly outcome: TxOutcome }
 	/** The key holds a value that is neither `committed` nor `aborted`. */
 	| { readonly write?: undefined; readonly keep: "invalid" };
 
 /** Returns true if a stored value is a transaction's outcome: `committed` or `aborted`. Pure. */
-export function isOutcome(value: unknown): value is Outcome {
+export function isOutcome(value: unknown): value is TxOutcome {
 	return value === "committed" || value === "aborted";
 }
 
@@ -25,7 +25,7 @@ export function isOutcome(value: unknown): value is Outcome {
  *
  * Safe to repeat or apply late: an existing decision always stays.
  */
-export function decideMarker(value: unknown, outcome: Outcome): MarkerDecision {
+export function decideMarker(value: unknown, outcome: TxOutcome): MarkerDecision {
 	if (value === undefined) return { write: outcome };
 	return isOutcome(value) ? { keep: "decided", outcome: value } : { keep: "invalid" };
 }
@@ -45,7 +45,7 @@ export class MarkerStore {
 	 * Stores `outcome` for transaction `id` unless it is already decided, and returns the outcome that counts. Yields.
 	 * Errors: `roblox` if that is unknown, `tx_marker_invalid`.
 	 */
-	public decide(id: string, outcome: Outcome, retry: Retry = DEFAULT_RETRY): Result<Outcome> {
+	public decide(id: string, outcome: TxOutcome, retry: Retry = DEFAULT_RETRY): Result<TxOutcome> {
 		const answer = retried(this.store.platform, retry, () =>
 			this.store.update<MarkerDecision>(id, "caller", (value) => {
 				const decision = decideMarker(value, outcome);
@@ -63,7 +63,7 @@ export class MarkerStore {
 	 * Reads a transaction's outcome without the cache, or returns undefined if it is undecided. Yields. Errors: as
 	 * {@link decide}.
 	 */
-	public read(id: string): Result<Outcome | undefined> {
+	public read(id: string): Result<TxOutcome | undefined> {
 		const found = this.store.read(id, "caller");
 		if (!found.success) return found;
 		if (found.value === undefined) return ok(undefined);

@@ -1,5 +1,5 @@
 import { Platform } from "../platform/platform";
-import { Changes } from "../util/changes";
+import { ConditionVariable } from "../util/threads/conditionVariable";
 
 /**
  * Counts a driver's sessions that are in a trade, transaction or purchase, so that a shutdown can wait for them.
@@ -10,10 +10,10 @@ import { Changes } from "../util/changes";
 export class OpenTrades {
 	private running = 0;
 	private isUnanswered = false;
-	private readonly changes: Changes;
+	private readonly changes: ConditionVariable;
 
 	public constructor(platform: Pick<Platform, "task" | "clock">) {
-		this.changes = new Changes(platform);
+		this.changes = new ConditionVariable(platform);
 	}
 
 	/** Call this when a session enters a commit. Does not yield. */

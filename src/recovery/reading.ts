@@ -6,18 +6,18 @@ import { DeepReadonly } from "../data/deepReadonly";
 import { Admitted, admissionOf, withTaken } from "../record/admission";
 import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
-import { tailFor } from "../tails/generation";
-import { invariant } from "../util/invariant";
-import { retried } from "../util/operation";
-import { Retry } from "../util/retry";
-import { logWarning } from "../util/warnings";
+import { tailFor } from "../wal/generation";
+import { invariant } from "../util/diagnostics/invariant";
+import { retried } from "../util/threads/operation";
+import { Retry } from "../util/threads/retry";
+import { logWarning } from "../util/diagnostics/warnings";
 import { withCommittedMessages } from "./boundMessages";
 import { ConflictResolver } from "./conflictResolver";
 import { KeyMemory } from "./request";
 import { ResolverContext } from "./context";
 
 /** The result of {@link readThrough}. */
-export interface Found<T extends object> {
+export interface ReadResult<T extends object> {
 	/** Undefined if the key holds no Baton record yet. */
 	readonly record?: StoredRecord;
 	/** The migrated, validated and frozen data, or the defaults if nothing is stored. */
@@ -55,7 +55,7 @@ export function readThrough<T extends object>(
 	context: ResolverContext<T>,
 	key: string,
 	options: ReadOptions,
-): Result<Found<T>> {
+): Result<ReadResult<T>> {
 	const { store, gate } = context;
 	const { purpose, memory, retry, pause, withTail = purpose === "peek" } = options;
 	// A peek does not retry a failed read, so it uses `nobody`, the kind of request with the longest timeout.

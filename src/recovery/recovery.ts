@@ -10,8 +10,8 @@ import { StoredPointer } from "../record/types";
 import { isPointerTo } from "../record/write";
 import { err, ok, Result } from "../result";
 import { checkColon, checkDot } from "../util/callStyle";
-import { retried } from "../util/operation";
-import { quickFor } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { quickFor } from "../util/threads/retry";
 import { COMMIT, DEFAULTS } from "../util/timing";
 import {
 	decideJournal,

@@ -3,19 +3,19 @@ import { StoredTail } from "../record/tail";
 import { OldCommit, prepareRedo, RedoDecision } from "../record/redo";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
-import { RedoRecord } from "../tails/generation";
-import { retried } from "../util/operation";
-import { runAll } from "../util/parallel";
+import { RedoRecord } from "../wal/generation";
+import { retried } from "../util/threads/operation";
+import { runAll } from "../util/threads/parallel";
 import { perPlatform } from "../util/perPlatform";
-import { quickFor } from "../util/retry";
+import { quickFor } from "../util/threads/retry";
 import { COMMIT } from "../util/timing";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/warnings";
+import { logWarning } from "../util/diagnostics/warnings";
 import { claimOf, ResolverContext } from "./context";
 import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
 import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
-import { ReplayResult, Hindrance, Takeover } from "./takeoverPlan";
+import { ReplayResult, ReplayFailure, Takeover } from "./takeoverPlan";
 
 /** The input of a replay: the redo record from a crashed server's log, and the permission to take its locks. */
 type Case = Takeover & { readonly redo: RedoRecord };
@@ -73,7 +73,7 @@ export class Replayer {
 		if (known.value !== undefined) return known.value;
 		if (participants.some(({ tail }) => tail.N?.Of !== participants.size())) return "never";
 		if (participants.some(({ driver }) => this.drivers.get(driver)?.markers !== markers)) return "notHere";
-		const steps = new Array<Hindrance | "prepared">();
+		const steps = new Array<ReplayFailure | "prepared">();
 		runAll(
 			this.platform,
 			participants.map(
@@ -101,7 +101,7 @@ export class Replayer {
 		key: string,
 		tail: StoredTail,
 		old: OldCommit,
-	): Hindrance | "prepared" {
+	): ReplayFailure | "prepared" {
 		const context = this.drivers.get(driver)!;
 		const { store, markers } = context;
 		const { redo, proof, holds } = found;

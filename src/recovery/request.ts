@@ -1,10 +1,10 @@
 import { BatonError } from "../errors";
 import { Evidence } from "../handoff/evidence";
-import { Knowledge, Obstacle } from "../record/admission";
+import { AdmissionFacts, Obstacle } from "../record/admission";
 import { Claim } from "../record/ownership";
 import { StoredLock } from "../record/types";
-import { Operation } from "../util/operation";
-import { Sighting } from "../util/sighting";
+import { Operation } from "../util/threads/operation";
+import { UnchangedTimer } from "../util/unchangedTimer";
 import { ResolverContext } from "./context";
 import { Decisions } from "./decisions";
 
@@ -26,13 +26,13 @@ export class KeyMemory {
 	/** The known outcomes of transactions whose prepared data may still be in the record. */
 	public readonly decisions = new Decisions();
 	/** How long this server has been seeing the same transaction lock on the key. */
-	public readonly locks: Sighting;
+	public readonly locks: UnchangedTimer;
 	/** How long this server has been seeing the same prepared transaction (`Pending`) on the key. */
-	public readonly pendings: Sighting;
+	public readonly pendings: UnchangedTimer;
 
 	public constructor({ store }: Pick<ResolverContext<object>, "store">) {
-		this.locks = new Sighting(store.platform);
-		this.pendings = new Sighting(store.platform);
+		this.locks = new UnchangedTimer(store.platform);
+		this.pendings = new UnchangedTimer(store.platform);
 	}
 }
 
@@ -76,10 +76,11 @@ export interface ResolveRequest {
  * What to do after a blocked attempt: return the error `failed`, or retry, with no delay if `atOnce`. `again` is the
  * error to return if there is no further attempt.
  */
-export type Step = { readonly failed: BatonError } | { readonly again: BatonError; readonly atOnce: boolean };
+export type NextAction = { readonly failed: BatonError } | { readonly again: BatonError; readonly atOnce: boolean };
 
 /** What one attempt knows about the record's lock and unfinished commits. Pass it to `admissionOf`. */
-export type Known = Knowledge & { readonly claim: Claim };
+export type AttemptFacts = AdmissionFacts & { readonly claim: Claim };
 
 /** The result of one try: it went `through`, met an `obstacle`, or `failed` for good. */
-export type Tried<R> = { readonly through: R } | { readonly obstacle: Obstacle } | { readonly failed: BatonError };
+export type AttemptResult<R> =
+	{ readonly through: R } | { readonly obstacle: Obstacle } | { readonly failed: BatonError };

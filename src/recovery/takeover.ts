@@ -1,18 +1,18 @@
 import { Evidence } from "../handoff/evidence";
 import { internalsOf } from "../handoff/handoff";
-import { evidenceOf, isFresh, LifeWatch } from "../handoff/lifeWatch";
+import { evidenceOf, isFresh, CrashDetector } from "../handoff/crashDetector";
 import { ServerParts } from "../handoff/serverParts";
 import { TakenLock } from "../record/admission";
 import { lockedElsewhere, refusedTail, unresolvedTransaction } from "../record/recordErrors";
 import { StoredLock } from "../record/types";
 import { ok, Result } from "../result";
-import { FoundTails, RedoRecord, TailKey } from "../tails/generation";
-import { noteRefusal } from "../tails/spill";
+import { FoundTails, RedoRecord, TailKey } from "../wal/generation";
+import { noteRefusal } from "../wal/spillLog";
 import { PROOF, TAILS } from "../util/timing";
 import { ResolverContext } from "./context";
 import { replayerOf } from "./replayer";
 import { isOutcome } from "./markerStore";
-import { ResolveRequest, Step } from "./request";
+import { ResolveRequest, NextAction } from "./request";
 import { ReplayResult, nextStep, Takeover, takeoverOf, TakeoverProgress } from "./takeoverPlan";
 import { reportTakenLock } from "./takeoverReport";
 
@@ -57,7 +57,7 @@ export class LockTakeover<T extends object> {
 	 * Call this before each attempt. If the holder's log has a redo record for this profile, yields to replay it.
 	 * Returns undefined if the attempt may go ahead, or else whether to retry or fail.
 	 */
-	public prepare(): Step | undefined {
+	public prepare(): NextAction | undefined {
 		const { store, markers } = this.context;
 		const { key, operation, memory } = this.request;
 		const takeover = this.current();
@@ -104,7 +104,7 @@ export class LockTakeover<T extends object> {
 	}
 
 	/** Handles a try that found `lock` held. If it `isExpired`, yields to find out whether its holder still runs. */
-	public onHeld(lock: StoredLock, isExpired: boolean): Step {
+	public onHeld(lock: StoredLock, isExpired: boolean): NextAction {
 		const { store, observer } = this.context;
 		const { key, operation, asksHolder, waitsForLock, watchDeadline } = this.request;
 		const again = lockedElsewhere(store.name, key, lock, waitsForLock);
@@ -142,7 +142,7 @@ export class LockTakeover<T extends object> {
 	 * Handles an attempt in which this server's `check` or a migration rejected the changes that were logged under
 	 * `lock` (rule T4.4). Yields.
 	 */
-	public onTailRejected({ JobId, Token }: StoredLock, reason: string): Step {
+	public onTailRejected({ JobId, Token }: StoredLock, reason: string): NextAction {
 		const left = this.leaveToOthers(JobId, Token, TAILS.refused);
 		if (!left.success) return { again: left.error, atOnce: false };
 		const why = refusedTail(this.context.store.name, this.request.key, reason, left.value);
@@ -174,7 +174,7 @@ export class LockTakeover<T extends object> {
 	}
 
 	/** Waits for a proof that the holder of an expired lock has stopped. Yields for up to 15 s. */
-	private prove(lock: StoredLock, watch: LifeWatch): void {
+	private prove(lock: StoredLock, watch: CrashDetector): void {
 		const { operation } = this.request;
 		const stop = watch.wait(() => {});
 		// Wait up to 15 s, less the time by which the operation is already past its deadline (rule T4.6).

@@ -1,11 +1,11 @@
 import { Evidence } from "../handoff/evidence";
 import { proofOf, StoppedProof } from "../record/ownership";
-import { Outcome } from "../record/shape";
-import { leftFor, Leftovers, tailIn, TailKey } from "../tails/generation";
-import { invariant } from "../util/invariant";
+import { TxOutcome } from "../record/shape";
+import { loggedChangesFor, LoggedChanges, tailIn, TailKey } from "../wal/generation";
+import { invariant } from "../util/diagnostics/invariant";
 
 /** Which lock a write may take and why, together with the holder's logged changes for that record. */
-export interface Takeover extends Leftovers {
+export interface Takeover extends LoggedChanges {
 	/** Allows taking this exact lock, whatever its age. */
 	readonly proof?: StoppedProof;
 	/** Allows taking the lock with this token if it has expired. */
@@ -21,7 +21,7 @@ export interface Takeover extends Leftovers {
 export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, profile: TailKey): Takeover {
 	const proof = proofOf(lock);
 	if (kind === "released") return { tail: tailIn(tails.entry, profile), proof: { ...proof, isGivenUp: true }, holds };
-	const left = { ...leftFor(lock.JobId, tails, profile, lock.Token), holds };
+	const left = { ...loggedChangesFor(lock.JobId, tails, profile, lock.Token), holds };
 	if (kind === "silent") return { ...left, silentToken: lock.Token };
 	if (kind === "overdue") return { ...left, proof: { ...proof, isOverdue: true } };
 	return { ...left, proof, silentToken: isSilentToo === true ? lock.Token : undefined };
@@ -36,10 +36,10 @@ export function takeoverOf({ kind, isSilentToo, lock, tails, holds }: Evidence, 
  * - `lapsed`: the server that logged it may be running again.
  * - `refusal`: this version of the game rejects a participant's data, for the given reason.
  */
-export type Hindrance = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
+export type ReplayFailure = "never" | "notHere" | "failing" | "lapsed" | { readonly refusal: string };
 
 /** The result of `Replayer.replay`: the outcome of the transaction that replays a redo record, or why it has none. */
-export type ReplayResult = Outcome | Hindrance;
+export type ReplayResult = TxOutcome | ReplayFailure;
 
 /** What is known about one attempt to take a lock. */
 export interface TakeoverProgress {

@@ -1,12 +1,12 @@
 import { internalsOf } from "../handoff/handoff";
-import { formatOf } from "../legacy/importLegacy";
+import { formatOf } from "../importers/importLegacy";
 import { TakenLock } from "../record/admission";
 import { staleAfter } from "../record/ownership";
 import { droppedRedo } from "../record/recordErrors";
 import { FENCED_SEQ } from "../record/shape";
 import { countsFor } from "../record/tail";
-import { isRedoOf } from "../tails/generation";
-import { logWarning } from "../util/warnings";
+import { isRedoOf } from "../wal/generation";
+import { logWarning } from "../util/diagnostics/warnings";
 import { ResolverContext } from "./context";
 import { ResolveRequest } from "./request";
 import { Takeover } from "./takeoverPlan";

@@ -5,12 +5,12 @@ import { isTestPlayer } from "../backend/userIds";
 import { BatonError } from "../errors";
 import { recordIn } from "../record/shape";
 import { StoredRecord } from "../record/types";
-import { forbidImport } from "../recovery/elsewhere";
+import { forbidImport } from "../recovery/legacyLookup";
 import { eraseCopies } from "../recovery/erasure";
 import { isPointer } from "../recovery/recovery";
 import { err, ok, Result } from "../result";
-import { retried } from "../util/operation";
-import { Retry } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { Retry } from "../util/threads/retry";
 
 export interface EraseContext {
 	readonly store: Store;

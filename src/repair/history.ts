@@ -2,8 +2,8 @@ import { ReadRecord, RecordVersion } from "../backend/backend";
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
-import { retried } from "../util/operation";
-import { quickFor } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { quickFor } from "../util/threads/retry";
 
 /** A read that fails quickly is repeated. */
 const PATIENCE = quickFor(10);

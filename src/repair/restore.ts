@@ -1,14 +1,14 @@
 import { Transform } from "../backend/backend";
-import { LandedRun } from "../backend/landedRun";
-import { admissionOf, Knowledge, Obstacle, RecordRules, TakenLock } from "../record/admission";
+import { PossibleWrite } from "../backend/possibleWrite";
+import { admissionOf, AdmissionFacts, Obstacle, RecordRules, TakenLock } from "../record/admission";
 import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
 import { isAmong } from "../record/inbox/messageIds";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredMeta, StoredRecord } from "../record/types";
-import { Known, Tried } from "../recovery/request";
+import { AttemptFacts, AttemptResult } from "../recovery/request";
 import { ok, Result } from "../result";
-import { invariant } from "../util/invariant";
-import { Operation } from "../util/operation";
+import { invariant } from "../util/diagnostics/invariant";
+import { Operation } from "../util/threads/operation";
 import { withTagsOf } from "./metaTags";
 import { RepairContext, Snapshot } from "./snapshot";
 
@@ -26,7 +26,7 @@ export interface RestoreRequest {
 	/** Applies waiting messages, if the caller knows them. Pure. */
 	readonly deliver?: (record: StoredRecord) => StoredRecord;
 	/** Repeats `attempt` in a `ConflictResolver`. The caller decides how long to wait for a lock, and when to take it. Yields. */
-	readonly whenFree: (attempt: (known: Known) => Result<Tried<Restored>>) => Result<Restored>;
+	readonly whenFree: (attempt: (known: AttemptFacts) => Result<AttemptResult<Restored>>) => Result<Restored>;
 }
 
 /** What a restore has done. */
@@ -84,7 +84,7 @@ function decide(
 	heldTime: number | undefined,
 	{ snapshot, id, deliver }: RestoreRequest,
 	rules: RecordRules,
-	known: Knowledge,
+	known: AdmissionFacts,
 ): Decision {
 	const shape = shapeOf(value);
 	if (shape.kind === "record" && shape.record.Meta.RestoreIds?.includes(id) === true) {
@@ -115,8 +115,8 @@ function decide(
  */
 export function restore({ store, gate }: RepairContext, request: RestoreRequest): Result<Restored> {
 	const { key, snapshot, userIds, whenFree } = request;
-	const written = new LandedRun<Restored>();
-	const attempt = (known: Known, operation: Operation): Result<Tried<Restored>> => {
+	const written = new PossibleWrite<Restored>();
+	const attempt = (known: AttemptFacts, operation: Operation): Result<AttemptResult<Restored>> => {
 		const transform: Transform<Decision> = (value, info) => {
 			// If the record was overwritten or deleted, so were its user ids and metadata. Restore them too.
 			const tags = shapeOf(value).kind === "record" ? info : { ...snapshot.info, updatedTime: info?.updatedTime };

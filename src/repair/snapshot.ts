@@ -4,7 +4,7 @@ import { BatonError } from "../errors";
 import { admissionOf, RecordRules } from "../record/admission";
 import { isKept, withInbox } from "../record/inbox/inbox";
 import { invalidRecord } from "../record/recordErrors";
-import { Outcome, settleDecided, shapeOf } from "../record/shape";
+import { TxOutcome, settleDecided, shapeOf } from "../record/shape";
 import { StoredMessage, StoredPointer, StoredRecord } from "../record/types";
 import { isBlank } from "../recovery/erasure";
 import { entryOf, isJournal, Journal } from "../recovery/journal";
@@ -64,7 +64,7 @@ export function snapshotAt(
 }
 
 /** The error for a moment without data. */
-export function nothingThen(store: string, key: string, unixSeconds: number): BatonError {
+export function noDataAt(store: string, key: string, unixSeconds: number): BatonError {
 	const message =
 		`Baton: nothing was stored for "${key}" in store "${store}" at ` +
 		`${unixSeconds}; choose another time from listVersions`;
@@ -125,7 +125,7 @@ function withBoundMessages(reading: Reading, record: StoredRecord): Result<Store
 }
 
 /** The marker's oldest value counts: a late reader writes `aborted` where a committed marker has been removed. */
-function outcomeOf(reading: Reading, id: string): Result<Outcome> {
+function outcomeOf(reading: Reading, id: string): Result<TxOutcome> {
 	const { markers, abandons } = reading;
 	const current = markers.read(id);
 	if (current.success && current.value === "committed") return ok("committed");

@@ -1,16 +1,16 @@
 import { DataDriver } from "../driver/dataDriver";
-import { isHere } from "../driver/isHere";
+import { isInServer } from "../driver/isInServer";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { errorText } from "../util/errorText";
 import { checkOptions, Rules } from "../util/options";
-import { WarningCode } from "../util/warningCodes";
-import { logWarning } from "../util/warnings";
+import { WarningCode } from "../util/diagnostics/warningCodes";
+import { logWarning } from "../util/diagnostics/warnings";
 
 /** Limits the warnings, since a mistake in a game's function repeats for every player and change. */
 const MAX_WARNINGS = 10;
 
-export type Complain = (key: string, problem: string) => void;
+export type ReportProblem = (key: string, problem: string) => void;
 
 /**
  * Calls `begin` when a player's profile loads. The function that it returns runs immediately, and synchronously after
@@ -18,13 +18,13 @@ export type Complain = (key: string, problem: string) => void;
  */
 export function followProfiles<T extends object>(
 	driver: DataDriver<T>,
-	complain: Complain,
+	complain: ReportProblem,
 	begin: (player: Player, profile: Profile<T>) => () => void,
 ): void {
 	const { players } = driver.platform;
 	const stops = new Map<Player, () => void>();
 	const follow = (player: Player, profile: Profile<T>): void => {
-		if (!isHere(player) || stops.has(player)) return;
+		if (!isInServer(player) || stops.has(player)) return;
 		const show = begin(player, profile);
 		const showNow = (): void => {
 			// A user who rejoins quickly gets the same profile, with a new Player instance.
@@ -62,7 +62,7 @@ export function warningOnce<T extends object>(
 	driver: DataDriver<T>,
 	code: WarningCode,
 	textOf: (key: string) => string,
-): Complain {
+): ReportProblem {
 	const told = new Set<string>();
 	return (key, problem) => {
 		if (told.has(problem) || told.size() >= MAX_WARNINGS) return;
@@ -72,7 +72,7 @@ export function warningOnce<T extends object>(
 }
 
 /** Like `warningOnce`, for failures that stop `what` from showing new data. */
-export function warningOfFailures<T extends object>(driver: DataDriver<T>, what: string): Complain {
+export function warningOfFailures<T extends object>(driver: DataDriver<T>, what: string): ReportProblem {
 	return warningOnce(
 		driver,
 		"display_failed",

@@ -2,10 +2,10 @@ import { DataDriver } from "../driver/dataDriver";
 import { ShownStat, showStat } from "../platform/instances";
 import { DeepReadonly } from "../data/deepReadonly";
 import { checkDot } from "../util/callStyle";
-import { withoutEffect } from "../util/functionRun";
+import { withoutEffect } from "../editing/functionRun";
 import { noYield } from "../util/noYield";
 import { mustBe } from "../util/options";
-import { events } from "../util/pendingEvents";
+import { events } from "../editing/pendingEvents";
 import { checkCall, followProfiles, warningOfFailures, warningOnce } from "./follow";
 
 /** The options of {@link leaderstats}. */

@@ -1,4 +1,4 @@
-import { isHere } from "../driver/isHere";
+import { isInServer } from "../driver/isInServer";
 import { Platform } from "../platform/platform";
 
 /** The minimum interval between a client's snapshots. Earlier requests are coalesced and answered when it ends. */
@@ -19,7 +19,7 @@ export class Listeners {
 		// Ignore all arguments from the client.
 		this.remote.OnServerEvent.Connect((player) => {
 			const [now, last] = [platform.clock(), requestedAt.get(player) ?? -math.huge];
-			if (last > now || !isHere(player)) return;
+			if (last > now || !isInServer(player)) return;
 			const dueAt = math.max(now, last + REQUEST_SECONDS);
 			requestedAt.set(player, dueAt);
 			if (dueAt === now) answer(player);

@@ -1,19 +1,19 @@
 import { DATA_BYTES } from "../backend/limits";
 import { storedSize } from "../backend/throughput";
-import { fold } from "../data/fold";
-import { patchOf } from "../data/patch";
+import { fold } from "../editing/fold";
+import { patchOf } from "../data/diff/patch";
 import { DataDriver } from "../driver/dataDriver";
-import { isHere } from "../driver/isHere";
+import { isInServer } from "../driver/isInServer";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Validator } from "../data/check/storable";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { noYield } from "../util/noYield";
-import { runRestartable } from "../util/restartable";
-import { Complain, followProfiles, warningOfFailures, warningOnce } from "./follow";
+import { runRestartable } from "../util/threads/restartable";
+import { ReportProblem, followProfiles, warningOfFailures, warningOnce } from "./follow";
 import { Listeners } from "./listeners";
 import { isPlainView, patchOfNumbers } from "./plainView";
-import { Mending, withTrueNumbers } from "./sendable";
+import { ViewRepair, withTrueNumbers } from "./sendable";
 import { ViewTraffic } from "./traffic";
 
 /** What the paths in warnings begin with. */
@@ -42,9 +42,9 @@ export class Replicator<T extends object> {
 	/** Whether every client listens, in this frame. */
 	private areAllListening = false;
 	private readonly validator: Validator;
-	private readonly complain: Complain;
-	private readonly tellLeftOut: Complain;
-	/** True once `Mending` has repaired a view. Only then can a patch contain placeholders for NaN or infinity. */
+	private readonly complain: ReportProblem;
+	private readonly tellLeftOut: ReportProblem;
+	/** True once `ViewRepair` has repaired a view. Only then can a patch contain placeholders for NaN or infinity. */
 	private hasMended = false;
 	/** True while `pick` runs, so that an error can be attributed to it. */
 	private isPicking = false;
@@ -130,7 +130,7 @@ export class Replicator<T extends object> {
 	private send(stream: Stream<T>): void {
 		const { player, profile, sent } = stream;
 		stream.isScheduled = false;
-		if (profile.player !== player || !isHere(player)) return;
+		if (profile.player !== player || !isInServer(player)) return;
 		const { key, data } = profile;
 		this.isPicking = true;
 		const picked: unknown = this.pick(data, player);
@@ -172,7 +172,7 @@ export class Replicator<T extends object> {
 		const view = this.validated(picked, stream);
 		if (!typeIs(view, "string")) return view;
 
-		const mending = new Mending();
+		const mending = new ViewRepair();
 		const mended = mending.mend(picked, stream.sent, ROOT);
 		if (mended === undefined) return view;
 		this.hasMended = true;

@@ -1,6 +1,6 @@
 import { leafBytes } from "../data/check/jsonBytes";
 import { MAX_DEPTH } from "../data/check/sizeInfo";
-import { stepTo, tooDeep, unstorable, wrongKey } from "../data/check/unstorable";
+import { pathSegment, tooDeep, unstorable, wrongKey } from "../data/check/unstorable";
 
 type Table = Map<defined, unknown>;
 
@@ -14,7 +14,7 @@ const NOT_FINITE = new Map<unknown, number>([
 ]);
 
 /** Repairs a view that fails validation, so that one bad value does not block the rest. */
-export class Mending {
+export class ViewRepair {
 	/** The path and reason of each omitted value. */
 	public readonly problems = new Array<string>();
 	/** Memoizes results, or shared tables could make the walk exponential. `false` means in progress or omitted. */
@@ -50,7 +50,7 @@ export class Mending {
 			else if (isName) names += 1;
 			else this.leaveOut(path, typeIs(key, "string") ? "has a key that is not valid UTF-8" : wrongKey(key));
 			const made =
-				isPlace || isName ? this.mend(child, sent?.get(key), path + stepTo(key), depth + 1) : undefined;
+				isPlace || isName ? this.mend(child, sent?.get(key), path + pathSegment(key), depth + 1) : undefined;
 			if (made !== child) (result ??= table.clone(value)).set(key, made ?? (isPlace ? false : undefined));
 		}
 		if (places === last && (places === 0 || names === 0)) return result ?? value;

@@ -1,6 +1,6 @@
 import { storedSize } from "../backend/throughput";
 import { Platform } from "../platform/platform";
-import { warnOnce } from "../util/warnings";
+import { warnOnce } from "../util/diagnostics/warnings";
 
 const WINDOW_SECONDS = 10;
 /**

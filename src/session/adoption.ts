@@ -1,13 +1,13 @@
 import { timeoutOf } from "../backend/timeouts";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
-import { Changes } from "../util/changes";
-import { inOwnThread } from "../util/ownThread";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { inOwnThread } from "../util/threads/ownThread";
 import { Waiter } from "../util/waiter";
 import { SessionContext } from "./context";
-import { calledOffRelease, ProfileName, releasedProfile } from "./profileErrors";
+import { cancelledRelease, ProfileName, releasedProfile } from "./profileErrors";
 import { isActive, SessionEvent, SessionState } from "./state";
-import { Writer } from "./writer";
+import { Writer } from "./writes/writer";
 
 /** What `reacquire` needs from the driver. No function yields. */
 export interface ReacquireHooks {
@@ -17,7 +17,7 @@ export interface ReacquireHooks {
 	 * Marks a released session's key as open on this server again, and returns the `Changes` that wakes the threads
 	 * waiting for that key. Fails if the key is in use.
 	 */
-	readonly reopen: () => Result<Changes>;
+	readonly reopen: () => Result<ConditionVariable>;
 	/** Called when `reacquire` finishes, with its error if it failed. */
 	readonly onReacquire: (failure: BatonError | undefined) => void;
 }
@@ -28,7 +28,7 @@ export interface AdoptionHost {
 	readonly name: ProfileName;
 	readonly state: SessionState;
 	readonly writes: Pick<Writer<object>, "sequence" | "queue" | "tail">;
-	changes: Changes;
+	changes: ConditionVariable;
 	dispatch(event: SessionEvent): void;
 	closedError(): BatonError | undefined;
 	goOnUnsaved(): void;
@@ -72,7 +72,7 @@ export class Adoption {
 		session.writes.queue.hurry();
 		// Resume the waiting callers of `release` only after the state has changed, since they may load the key again
 		// at once.
-		tell(err(calledOffRelease(session.name)));
+		tell(err(cancelledRelease(session.name)));
 		const deadline = session.context.store.platform.clock() + seconds;
 		if (!session.changes.until(() => session.state.kind !== "returning", deadline)) session.goOnUnsaved();
 		return isActive(session.state);

@@ -2,7 +2,7 @@ import { Handoff } from "../handoff/handoff";
 import { PlayedWeek } from "../record/tail";
 import { RecordContext } from "../recovery/context";
 import { OpenTrades } from "../recovery/openTrades";
-import { Tails } from "../tails/tails";
+import { WriteAheadLog } from "../wal/writeAheadLog";
 
 /** What a session needs from its driver. */
 export interface SessionContext<T extends object> extends RecordContext<T> {
@@ -11,7 +11,7 @@ export interface SessionContext<T extends object> extends RecordContext<T> {
 	readonly trades: OpenTrades;
 	readonly handoff?: Handoff;
 	/** The server's write-ahead log. Undefined while handoff is off, and with `tails: false`. */
-	readonly tails?: Tails;
+	readonly tails?: WriteAheadLog;
 	/** Set if the records are shared with ProfileStore or ProfileService. */
 	readonly foreign?: object;
 	/** True in the last seconds before an announced restart, when no trade or transaction may begin. */

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
-import { Changes } from "../util/changes";
-import { invariant } from "../util/invariant";
-import { Operation } from "../util/operation";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { invariant } from "../util/diagnostics/invariant";
+import { Operation } from "../util/threads/operation";
 import { Session } from "./session";
 
 /** A key that this server is loading or has open. */
@@ -9,7 +9,7 @@ export class Slot<T extends object> {
 	/** Undefined until the load has succeeded. */
 	public session?: Session<T>;
 	/** Wakes the threads that wait for this key's state to change. */
-	public readonly changes: Changes;
+	public readonly changes: ConditionVariable;
 	/** The running load. Its `wake` ends the pause before the next try, for example when the lock's holder replies. */
 	public load?: Operation;
 	/** Called once, when the key becomes free. Must not yield. */
@@ -19,7 +19,7 @@ export class Slot<T extends object> {
 		platform: Pick<Platform, "task" | "clock">,
 		public readonly key: string,
 	) {
-		this.changes = new Changes(platform);
+		this.changes = new ConditionVariable(platform);
 	}
 }
 
@@ -33,10 +33,10 @@ export class KeySlots<T extends object> {
 	private readonly slots = new Map<string, Slot<T>>();
 	/** The slots in insertion order, so that iteration is deterministic. */
 	private readonly order = new Array<Slot<T>>();
-	private readonly freed: Changes;
+	private readonly freed: ConditionVariable;
 
 	public constructor(private readonly platform: Pick<Platform, "task" | "clock">) {
-		this.freed = new Changes(platform);
+		this.freed = new ConditionVariable(platform);
 	}
 
 	public get(key: string): Slot<T> | undefined {

@@ -1,9 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { afterRollback } from "../util/functionRun";
+import { afterRollback } from "../editing/functionRun";
 import { Waiter } from "../util/waiter";
-import { Backlog, Backlogged, backlogOf, Snapshot } from "./backlog";
-import { Commit, CommitView } from "./commit";
+import { Backlog, BacklogMember, backlogOf, Snapshot } from "./commits/backlog";
+import { Commit, CommitView } from "./commits/commit";
 
 /** The callbacks from {@link LiveData} to its session. None yields. */
 export interface LiveListener<D> {
@@ -49,7 +49,7 @@ interface StableWait {
  * Invariant (rule E3): `stable` is an earlier or equal version of `latest`, and never depends on a commit that is not
  * stored yet. They differ only while changes wait in the `Backlog`.
  */
-export class LiveData<D extends object> implements Backlogged, CommitView {
+export class LiveData<D extends object> implements BacklogMember, CommitView {
 	public latest: D;
 	public stable: D;
 	/** The number of changes that `latest` includes. `stableVersion` counts those of `stable`. */
@@ -176,7 +176,7 @@ export class LiveData<D extends object> implements Backlogged, CommitView {
 		return { before: before.data, outcome: base.data, latest: (this.backlog.parkedOf(this) ?? base).data };
 	}
 
-	// `CommitView` and `Backlogged` document the following methods.
+	// `CommitView` and `BacklogMember` document the following methods.
 
 	public show(commit: Commit, outcome: object): void {
 		const before: Snapshot<D> = { data: this.latest, version: this.version };

@@ -1,5 +1,5 @@
-import { Draft, EditPath } from "./editing";
-import { FieldOf, NumberFieldOf } from "./fields";
+import { Draft, EditPath } from "./edits/editing";
+import { FieldOf, NumberFieldOf } from "./edits/fields";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";

@@ -1,7 +1,7 @@
-import { BatonError, LockHolder, LostChanges, signed } from "../errors";
+import { BatonError, LockHolder, LostChanges, withPrefix } from "../errors";
 import { LostReason } from "../record/write";
 import { reasonOf } from "../util/causes";
-import { WarningCode } from "../util/warningCodes";
+import { WarningCode } from "../util/diagnostics/warningCodes";
 import { SessionState, WriteKind } from "./state";
 
 /** Identifies a profile in errors and warnings. */
@@ -50,7 +50,7 @@ export function lostLock(
  * Returns the error for a release that timed out, if another server has held the record since. It is unknown whether
  * the release stored its data.
  */
-export function untoldRelease(name: ProfileName, holder: LockHolder | undefined): BatonError {
+export function releaseOutcomeUnknown(name: ProfileName, holder: LockHolder | undefined): BatonError {
 	const message =
 		`Baton: the release of ${named(name)} got no response, and another server has held the record since, ` +
 		"so it is not known whether its last changes were stored. Check the data with peek.";
@@ -58,7 +58,7 @@ export function untoldRelease(name: ProfileName, holder: LockHolder | undefined)
 }
 
 /** Returns the error for a commit's write to a profile that was released in the meantime. */
-export function leftTrade(name: ProfileName): BatonError {
+export function releasedDuringCommit(name: ProfileName): BatonError {
 	const message = `Baton: ${named(name)} was released before its trade or transaction was finished`;
 	return new BatonError("profile_closed", message, name);
 }
@@ -90,7 +90,7 @@ export function restartingServer(name: ProfileName): BatonError {
 }
 
 /** Returns the error for a release that was cancelled because its player rejoined this server. */
-export function calledOffRelease({ store, key }: ProfileName): BatonError {
+export function cancelledRelease({ store, key }: ProfileName): BatonError {
 	const message = `Baton: the release of "${key}" in store "${store}" was cancelled: its player is back on this server`;
 	return new BatonError("already_loaded", message, { store, key });
 }
@@ -99,7 +99,7 @@ export function calledOffRelease({ store, key }: ProfileName): BatonError {
 export function failingWrite(name: ProfileName, kind: WriteKind, cause: BatonError): string {
 	const unsaved = kind === "touch" ? "its lock cannot be renewed" : "its last changes are not stored yet";
 	const outlook = cause.retryable === false ? "Baton tries again every 30 s" : "Baton keeps trying";
-	return signed(
+	return withPrefix(
 		`${named(name)} cannot be saved, so ${unsaved}. Nothing is lost while this server runs ` +
 			`and keeps the session lock, and ${outlook}. Cause: ${reasonOf(cause)}`,
 	);
@@ -123,7 +123,7 @@ function releasedUndecided(name: ProfileName): string {
 }
 
 /** Returns the warning for a release that could not store all changes. Undefined if the session has already warned. */
-export function releasedWithout(
+export function incompleteRelease(
 	name: ProfileName,
 	state: SessionState,
 ): { readonly code: WarningCode; readonly text: string } | undefined {
@@ -139,14 +139,14 @@ export function releasedWithout(
 export function endedUnsaved(name: ProfileName, state: SessionState): string | undefined {
 	if (state.kind !== "lost" || state.why.changes === "stored") return undefined;
 	if (state.reason === "gone" || state.reason === "restored") return undefined;
-	return signed(
+	return withPrefix(
 		`the session of ${named(name)} has ended, and its last changes are not known to ` +
 			`be saved. Check this player's data. Cause: ${reasonOf(state.why)}`,
 	);
 }
 
 /** Returns the warning for a shutdown that stops waiting for a trade or transaction. */
-export function cutShort(name: ProfileName): string {
+export function commitCutByShutdown(name: ProfileName): string {
 	return (
 		`Baton: the server is shutting down while ${named(name)} is in an unfinished trade or ` +
 		"transaction. Baton releases its session lock without saving, and the next load commits or " +
@@ -174,7 +174,7 @@ export function stuckCommit(name: ProfileName, cause: BatonError): BatonError {
 		`Baton: a trade, transaction or purchase of ${named(name)} is stuck, and ` +
 		"later edits cannot be saved before it. Baton keeps trying. Do not restart " +
 		`this server, or they can be lost. Cause: ${reasonOf(cause)}`;
-	return new BatonError("roblox", signed(message), { ...name, cause, retryable: true });
+	return new BatonError("roblox", withPrefix(message), { ...name, cause, retryable: true });
 }
 
 /** Returns the error for edits that were dropped because their commit cannot finish. */
@@ -187,7 +187,7 @@ export function droppedEdits(name: ProfileName): BatonError {
 }
 
 /** Returns the warning for a rejoined player whose profile continues although it could not be saved yet. */
-export function goesOnUnsaved(name: ProfileName): string {
+export function rejoinedUnsaved(name: ProfileName): string {
 	return (
 		`Baton: the player of ${named(name)} rejoined this server before their last save was ` +
 		"stored. They continue with the same data, and Baton keeps trying to save it"

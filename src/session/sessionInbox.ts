@@ -1,17 +1,17 @@
-import { shareSeconds } from "../backend/readShare";
+import { refillSeconds } from "../backend/readLimiter";
 import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
-import { Lost, standingOf } from "../record/write";
+import { LockLoss, writeStatusOf } from "../record/write";
 import { Result } from "../result";
-import { repairIfTimedOut, running } from "../util/functionRun";
-import { BackOff } from "../util/retry";
-import { SharedCall } from "../util/sharedCall";
-import { warnOnce } from "../util/warnings";
-import { BlindUpdates } from "./blindUpdates";
+import { repairIfTimedOut, running } from "../editing/functionRun";
+import { BackOff } from "../util/threads/retry";
+import { SharedCall } from "../util/threads/sharedCall";
+import { warnOnce } from "../util/diagnostics/warnings";
+import { BlindUpdates } from "./edits/blindUpdates";
 import { SessionContext } from "./context";
-import { KeyTraffic } from "./keyTraffic";
-import { WriteSequence } from "./writeSequence";
+import { KeyTraffic } from "./writes/keyTraffic";
+import { WriteSequence } from "./writes/writeSequence";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { Profile } from "./profile";
@@ -29,7 +29,7 @@ export interface InboxHost<T extends object> {
 	 * version no longer wait for a commit.
 	 */
 	saveFrom?: number;
-	lose(lost: Lost): BatonError;
+	lose(lost: LockLoss): BatonError;
 }
 
 /**
@@ -126,7 +126,7 @@ export class SessionInbox<T extends object> {
 		if (retry.isPlanned || hasEnded(host.state)) return;
 		retry.isPlanned = true;
 		// A failed read may have used quota. Leave half of the key's read quota to the game.
-		const least = 2 * shareSeconds(host.writes.traffic.saveBytes(host.live.stable));
+		const least = 2 * refillSeconds(host.writes.traffic.saveBytes(host.live.stable));
 		host.context.store.platform.task.delay(math.max(retry.backOff.next(), least), () => {
 			retry.isPlanned = false;
 			if (this.retry === retry && !hasEnded(host.state)) this.read();
@@ -140,7 +140,7 @@ export class SessionInbox<T extends object> {
 		const id = this.sequence.nextId();
 		const found = host.context.store.readSparing(host.profile.key, "caller");
 		if (!found.success || hasEnded(host.state)) return found;
-		const standing = standingOf(found.value?.value, id);
+		const standing = writeStatusOf(found.value?.value, id);
 		// If another server holds the lock, the messages are for that server.
 		if (standing.kind !== "lost") this.receive(standing.record.Meta.Inbox);
 		else if (standing.why === "gone" || standing.why === "restored") host.lose(standing);

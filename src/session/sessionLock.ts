@@ -1,19 +1,19 @@
 import { internalsOf } from "../handoff/handoff";
 import { StoredLock } from "../record/types";
-import { Changes } from "../util/changes";
+import { ConditionVariable } from "../util/threads/conditionVariable";
 import { HANDOFF } from "../util/timing";
 import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
 import { ProfileName } from "./profileErrors";
 import { isWrittenByTrade, SessionEvent, SessionState } from "./state";
-import { Writer } from "./writer";
+import { Writer } from "./writes/writer";
 
 /** What a {@link SessionLock} needs from its session. No method yields. */
 export interface LockHost {
 	readonly context: Pick<SessionContext<object>, "store" | "handoff" | "isClosing">;
 	readonly name: ProfileName;
 	readonly state: SessionState;
-	readonly changes: Changes;
+	readonly changes: ConditionVariable;
 	readonly live: Pick<LiveData<object>, "stable" | "isStable" | "awaitStable">;
 	readonly writes: Pick<
 		Writer<object>,

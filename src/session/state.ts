@@ -1,6 +1,6 @@
 import { BatonError } from "../errors";
 import { LostReason } from "../record/write";
-import { invariant } from "../util/invariant";
+import { invariant } from "../util/diagnostics/invariant";
 
 /**
  * `save` stores the data, `touch` only renews the lock, `release` stores the data and unlocks, and `releaseOnly` only

@@ -1,15 +1,15 @@
-import { BatonError, signed } from "../errors";
+import { BatonError, withPrefix } from "../errors";
 import { Keeper, keepersOf } from "../message/keeper";
 import { Binding } from "../message/messenger";
 import { Platform } from "../platform/platform";
-import { Outcome } from "../record/shape";
+import { TxOutcome } from "../record/shape";
 import { StoredMessage } from "../record/types";
 import { err, ok } from "../result";
-import { Commit } from "../session/commit";
+import { Commit } from "../session/commits/commit";
 import { reasonOf } from "../util/causes";
-import { invariant } from "../util/invariant";
-import { runAll } from "../util/parallel";
-import { logWarning } from "../util/warnings";
+import { invariant } from "../util/diagnostics/invariant";
+import { runAll } from "../util/threads/parallel";
+import { logWarning } from "../util/diagnostics/warnings";
 import { Cleanup } from "./cleanup";
 import { StagedSend } from "./context";
 import { Participant } from "./participant";
@@ -67,7 +67,7 @@ export class BoundMessages implements TwoPhaseParticipant {
 		);
 	};
 
-	public settle = (outcome: Outcome): void => {
+	public settle = (outcome: TxOutcome): void => {
 		runAll(
 			this.tx.platform,
 			this.sends.map((send) => () => this.settleOne(send, outcome === "committed")),
@@ -132,7 +132,7 @@ export class BoundMessages implements TwoPhaseParticipant {
 			logWarning(
 				platform,
 				"message_held",
-				signed(
+				withPrefix(
 					`${what}. Baton forwards it automatically, so do not send it ` +
 						`again. Cause: ${reasonOf(this.refused.get(send)!)}`,
 				),

@@ -8,26 +8,26 @@ import {
 	readEdit,
 	StagedData,
 	watchingDrafts,
-} from "../session/editing";
+} from "../session/edits/editing";
 import { DeepReadonly } from "../data/deepReadonly";
-import { committedCancel, isLikelyCancel, reportEarlyReturn } from "../data/slips";
+import { committedCancel, isLikelyCancel, reportEarlyReturn } from "../editing/resultChecks";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { LocklessProfile } from "../lockless/locklessProfile";
 import { Message } from "../message/message";
 import { Post } from "../message/carrier";
 import { OpenMessage } from "../message/openMessage";
-import { Extras } from "../session/extras";
-import { noteStored } from "../session/lostWrites";
+import { UnlistedEdits } from "../session/unlistedEdits";
+import { noteStored } from "../session/edits/lostWrites";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError } from "../errors";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { onRollback, runFunction } from "../util/functionRun";
-import { Mistake, reportMistake } from "../util/mistakes";
+import { onRollback, runFunction } from "../editing/functionRun";
+import { Mistake, reportMistake } from "../editing/mistakes";
 import { valueOf } from "../util/noYield";
-import { resultOf } from "../util/promises";
+import { resultOf } from "../editing/promises";
 import { Participant } from "./participant";
 import { keptProblem } from "./txErrors";
 
@@ -193,7 +193,7 @@ export class Staging implements TransactionContext {
 	 * Calls the transaction's function and returns its result. Reports if it seems to have returned early without
 	 * returning false, which commits instead of cancelling.
 	 */
-	public run(extras: Extras): unknown {
+	public run(extras: UnlistedEdits): unknown {
 		const { process } = this;
 		if (copiesArgument(process))
 			error(

@@ -11,13 +11,13 @@ import {
 	prepareLockless,
 	writeAloneLockless,
 } from "../record/locklessRecord";
-import { Outcome, shapeOf } from "../record/shape";
+import { TxOutcome, shapeOf } from "../record/shape";
 import { mayHaveDropped } from "../record/transactionIds";
 import { holderOf } from "../record/write";
 import { txTokens } from "../recovery/txLock";
 import { Result } from "../result";
-import { CommitView } from "../session/commit";
-import { invariant } from "../util/invariant";
+import { CommitView } from "../session/commits/commit";
+import { invariant } from "../util/diagnostics/invariant";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
@@ -138,7 +138,7 @@ export class LocklessParticipant<T extends object> extends ReservedParticipant<O
 		if (!this.isUnlocked) this.end(tx);
 	}
 
-	public settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void {
+	public settle(tx: Tx, result: TxOutcome, outcome: object, cleanup: Cleanup): void {
 		const decided = { id: tx.id, outcome: result };
 		if (!this.isPrepared) {
 			this.giveBack(tx);

@@ -1,6 +1,6 @@
 import { ID_BYTES } from "../record/transactionIds";
 import { Result } from "../result";
-import { Retry } from "../util/retry";
+import { Retry } from "../util/threads/retry";
 import { checkOptions, isA, positiveInteger, Rules, seconds, textUpTo } from "../util/options";
 import { Tx } from "./participant";
 

@@ -1,9 +1,9 @@
 import { BatonError } from "../errors";
-import { Outcome } from "../record/shape";
+import { TxOutcome } from "../record/shape";
 import { Result } from "../result";
-import { Commit, CommitView } from "../session/commit";
+import { Commit, CommitView } from "../session/commits/commit";
 import { SessionContext } from "../session/context";
-import { Retry } from "../util/retry";
+import { Retry } from "../util/threads/retry";
 import { Cleanup } from "./cleanup";
 import { Reservable } from "./whileReserved";
 
@@ -71,7 +71,7 @@ export interface Participant extends Reservable {
 	/** Releases the participant's transaction lock, when the transaction ends without changing it. */
 	giveBack(tx: Tx): void;
 	/** Applies the stored decision to the profile in memory. Its next write resolves the record's `Pending`. */
-	settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void;
+	settle(tx: Tx, result: TxOutcome, outcome: object, cleanup: Cleanup): void;
 	/**
 	 * Lets the profile save the edits made since `commit` began. Call this once the profile has the outcome, without
 	 * waiting for the other participants.

@@ -1,11 +1,11 @@
 import { Store } from "../backend/store";
-import { forList } from "../session/editing";
+import { forList } from "../session/edits/editing";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
 import { OpenProfile } from "../session/openProfile";
-import { standingFor } from "../util/gameLine";
-import { resultOf } from "../util/promises";
+import { attributeTo } from "../util/gameLine";
+import { resultOf } from "../editing/promises";
 import { draftOwnerOf, Transactable, TransactionContext } from "./context";
 import { TransactionOptions, TransactionOutcome } from "./options";
 import { transaction } from "./transaction";
@@ -34,7 +34,7 @@ export function positional<T extends object>(
 	}
 	return transaction(
 		profiles,
-		standingFor(change, (ctx: TransactionContext) => {
+		attributeTo(change, (ctx: TransactionContext) => {
 			const owners = profiles.map(draftOwnerOf);
 			const all = profiles.map((profile) => ctx.get(profile));
 			const nexts = resultOf(change, forList(change, owners, store.platform)(all));

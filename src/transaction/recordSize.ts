@@ -3,9 +3,9 @@ import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
-import { backlogOf } from "../session/backlog";
-import { storedBytes } from "../session/keyTraffic";
-import { CommitSide } from "../session/commitSide";
+import { backlogOf } from "../session/commits/backlog";
+import { storedBytes } from "../session/writes/keyTraffic";
+import { SessionCommits } from "../session/sessionCommits";
 import { COMMIT, POLL_SECONDS } from "../util/timing";
 import { Staged } from "./context";
 import { firstClosed } from "./whileReserved";
@@ -49,7 +49,7 @@ export function sizeProblem(changed: ReadonlyArray<Staged>, prepares: boolean): 
  */
 export function awaitRoom<T extends object>(
 	platform: Platform,
-	profiles: ReadonlyArray<CommitSide<T>>,
+	profiles: ReadonlyArray<SessionCommits<T>>,
 	copies: number = COPIES.commit,
 ): BatonError | undefined {
 	const { clock, task: taskLibrary } = platform;
@@ -73,7 +73,7 @@ export function awaitRoom<T extends object>(
 
 /** Returns `busy` if a session's key lacks the write quota for a commit now. Does not yield. */
 export function roomProblem<T extends object>(
-	profiles: ReadonlyArray<CommitSide<T>>,
+	profiles: ReadonlyArray<SessionCommits<T>>,
 	copies: number = COPIES.commit,
 ): BatonError | undefined {
 	const full = profiles.find((profile) => profile.secondsUntilRoom(copies) > 0);

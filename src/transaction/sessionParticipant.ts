@@ -1,17 +1,20 @@
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
-import { Outcome } from "../record/shape";
+import { TxOutcome } from "../record/shape";
 import { hasId, withAllIds } from "../record/transactionIds";
 import { preparing, savingOnce, WriteDecision } from "../record/write";
-import { Commit, CommitView } from "../session/commit";
-import { CommitSide } from "../session/commitSide";
-import { Cooldown } from "../session/cooldown";
+import { Commit, CommitView } from "../session/commits/commit";
+import { SessionCommits } from "../session/sessionCommits";
+import { Cooldown } from "../session/commits/cooldown";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";
 
-/** A session-locked profile's part in one transaction. All its writes go through the session's `CommitSide`. */
-export class SessionParticipant<T extends object> extends ReservedParticipant<CommitSide<T>> implements Participant {
+/** A session-locked profile's part in one transaction. All its writes go through the session's `SessionCommits`. */
+export class SessionParticipant<T extends object>
+	extends ReservedParticipant<SessionCommits<T>>
+	implements Participant
+{
 	public readonly isLockless = false;
 	public readonly view: CommitView = this.profile.live;
 	public readonly cooldown: Cooldown = this.profile.cooldown;
@@ -77,7 +80,7 @@ export class SessionParticipant<T extends object> extends ReservedParticipant<Co
 		// A session-locked profile takes no transaction lock, so there is nothing to release.
 	}
 
-	public settle(tx: Tx, result: Outcome, outcome: object, cleanup: Cleanup): void {
+	public settle(tx: Tx, result: TxOutcome, outcome: object, cleanup: Cleanup): void {
 		if (!this.isPrepared) return cleanup.seenClean();
 		const { profile } = this;
 		const { task: taskLibrary } = this.context.store.platform;

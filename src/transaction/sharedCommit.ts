@@ -1,12 +1,12 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { ok } from "../result";
-import { backlogOf } from "../session/backlog";
-import { Extras } from "../session/extras";
+import { backlogOf } from "../session/commits/backlog";
+import { UnlistedEdits } from "../session/unlistedEdits";
 import { ReservedPhase } from "../session/state";
-import { invariant } from "../util/invariant";
+import { invariant } from "../util/diagnostics/invariant";
 import { StagedSend, Staging } from "./context";
-import { Coordinator, isChanged, Share } from "./coordinator";
+import { Coordinator, isChanged, CommitPart } from "./coordinator";
 import { LocklessParticipant } from "./locklessParticipant";
 import { Tx } from "./participant";
 import { roomProblem } from "./recordSize";
@@ -42,7 +42,7 @@ function setPhase({ sessions }: TxRequest, phase: ReservedPhase): void {
  */
 export class SharedCommit {
 	/** The new data and ids for each record, in the order of first use. */
-	private readonly shares = new Array<Share>();
+	private readonly shares = new Array<CommitPart>();
 	private readonly writers = new Array<Writer>();
 	private readonly replies = new Map<TxRequest, Reply | "solo">();
 	/**
@@ -55,7 +55,7 @@ export class SharedCommit {
 		private readonly platform: Platform,
 		private readonly tx: Tx,
 		private readonly keys: ReadonlyArray<LocklessParticipant<object>>,
-		private readonly extras: Extras,
+		private readonly extras: UnlistedEdits,
 	) {}
 
 	/** Runs and commits the requests, and always releases the locks. Yields. */
@@ -141,11 +141,11 @@ export class SharedCommit {
 		return COMMITTED;
 	}
 
-	private merge({ participant: own, data }: Share, added: ReadonlyArray<string>): void {
+	private merge({ participant: own, data }: CommitPart, added: ReadonlyArray<string>): void {
 		const participant = this.keys.find(({ profile }) => profile === own.profile) ?? own;
 		const index = this.shares.findIndex((share) => share.participant === participant);
 		const names = index === -1 ? added : [...this.shares[index].names!, ...added];
-		const share: Share = { participant, data, names, isStamped: !names.isEmpty() };
+		const share: CommitPart = { participant, data, names, isStamped: !names.isEmpty() };
 		if (index === -1) this.shares.push(share);
 		else this.shares[index] = share;
 	}

@@ -1,30 +1,30 @@
-import { backlogOf } from "../session/backlog";
-import { Commit } from "../session/commit";
-import { CommitSide } from "../session/commitSide";
-import { Cooldown } from "../session/cooldown";
-import { forPair } from "../session/editing";
+import { backlogOf } from "../session/commits/backlog";
+import { Commit } from "../session/commits/commit";
+import { SessionCommits } from "../session/sessionCommits";
+import { Cooldown } from "../session/commits/cooldown";
+import { forPair } from "../session/edits/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
 import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
 import { VALUE_BYTES } from "../backend/limits";
 import { LARGE_BYTES } from "../backend/throughput";
-import { storedBytes } from "../session/keyTraffic";
+import { storedBytes } from "../session/writes/keyTraffic";
 import { ID_BYTES } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
 import { err, ok, Result } from "../result";
 import { noteCallSite } from "../util/gameLine";
 import { checkOptions, textUpTo } from "../util/options";
-import { runAll } from "../util/parallel";
+import { runAll } from "../util/threads/parallel";
 import { runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
-import { NESTED_CURE, whileDeciding, whileReserved, withExtras } from "./whileReserved";
+import { NESTED_CURE, whileDeciding, whileReserved, withUnlistedEdits } from "./whileReserved";
 import { journalKey } from "../recovery/journal";
 import { removeJournal } from "../recovery/journalStore";
 import { TradeParticipant } from "./tradeParticipant";
 import { Recovery } from "../recovery/recovery";
-import { Extras } from "../session/extras";
-import { followOutside } from "../util/deciding";
-import { tradeDecision, Trading } from "./tradeDecision";
+import { UnlistedEdits } from "../session/unlistedEdits";
+import { followOutside } from "../editing/runOutside";
+import { tradeDecision, RunningTrade } from "./tradeDecision";
 import { outcomeTag, TransactionOutcome } from "./options";
 import { Coordinator } from "./coordinator";
 import { awaitStart } from "./backpressure";
@@ -105,12 +105,12 @@ export function trade<T extends object>(
 	if (a === b) return err(sameProfile(a));
 	const { platform } = a.context.store;
 	noteCallSite(mutate);
-	const extras = new Extras(platform, a.context.markers);
+	const extras = new UnlistedEdits(platform, a.context.markers);
 	const owners = [profileA, profileB].map((profile) => OpenProfile.ownerOf(profile));
 	const start = (): Result<TransactionOutcome> => {
 		const began = platform.clock();
 		const result = whileReserved(platform, [a, b], busy, () =>
-			withExtras(extras, () => tradeReserved(a, b, forPair(mutate, owners, platform), id, extras)),
+			withUnlistedEdits(extras, () => tradeReserved(a, b, forPair(mutate, owners, platform), id, extras)),
 		);
 		a.context.metric("trade.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
 		return result;
@@ -121,7 +121,7 @@ export function trade<T extends object>(
 	);
 }
 
-function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSide<T> {
+function asOpen<T extends object>(profile: Profile<T>, which: string): SessionCommits<T> {
 	return (
 		OpenProfile.commitsOf<T>(profile) ??
 		error(
@@ -133,11 +133,11 @@ function asOpen<T extends object>(profile: Profile<T>, which: string): CommitSid
 }
 
 function tradeReserved<T extends object>(
-	a: CommitSide<T>,
-	b: CommitSide<T>,
+	a: SessionCommits<T>,
+	b: SessionCommits<T>,
 	mutate: (dataA: DeepReadonly<T>, dataB: DeepReadonly<T>) => TradeChange<T>,
 	id: string,
-	extras: Extras,
+	extras: UnlistedEdits,
 ): Result<TransactionOutcome> {
 	if ([a, b].some((profile) => profile.ids.includes(id))) return ok("committed");
 	const congested = awaitStart(a.context.store.platform, [a, b]);
@@ -196,7 +196,7 @@ function tradeReserved<T extends object>(
 /**
  * Returns true if a journal would strain its key's quota. It holds both players' data, and is written up to four times.
  */
-function isTooLargeForJournal<T extends object>({ context, participants }: Trading<T>): boolean {
+function isTooLargeForJournal<T extends object>({ context, participants }: RunningTrade<T>): boolean {
 	const exceeds = (enough: number): boolean =>
 		participants.reduce((sum, { outcome }) => sum + storedBytes(context, outcome, enough), 0) > LARGE_BYTES;
 	return context.store.traits.isDataStore && exceeds(math.huge) && exceeds(0);
@@ -204,9 +204,9 @@ function isTooLargeForJournal<T extends object>({ context, participants }: Tradi
 
 /** Returns a coordinator that stores the trade as a transaction, with a `Pending` in each record and a small marker. */
 function coordinatorOf<T extends object>(
-	{ context, id, participants }: Trading<T>,
+	{ context, id, participants }: RunningTrade<T>,
 	guid: string,
-	extras: Extras,
+	extras: UnlistedEdits,
 ): Coordinator {
 	const shares = participants.map(({ profile, outcome }) => ({
 		participant: new SessionParticipant(profile, profile),
@@ -218,8 +218,8 @@ function coordinatorOf<T extends object>(
 }
 
 function sizeProblem<T extends object>(
-	a: CommitSide<T>,
-	b: CommitSide<T>,
+	a: SessionCommits<T>,
+	b: SessionCommits<T>,
 	bytesA: number,
 	bytesB: number,
 ): BatonError | undefined {
@@ -233,7 +233,7 @@ function sizeProblem<T extends object>(
 }
 
 /** Stores a trade through a journal: creates it, prepares both records, decides, settles both, and removes it. */
-function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> {
+function run<T extends object>(trading: RunningTrade<T>): Result<TransactionOutcome> {
 	const { context, participants, commit } = trading;
 	const profiles = participants.map(({ profile }) => profile);
 	commit.begin(participants.map(({ profile, outcome }) => [profile.live, outcome, [trading.id]]));
@@ -271,12 +271,15 @@ function run<T extends object>(trading: Trading<T>): Result<TransactionOutcome> 
 }
 
 /** Returns the participants whose records may still point to the journal. */
-function unsettledOf<T extends object>({ participants }: Trading<T>): ReadonlyArray<TradeParticipant<T>> {
+function unsettledOf<T extends object>({ participants }: RunningTrade<T>): ReadonlyArray<TradeParticipant<T>> {
 	return participants.filter((each) => each.isSent && !each.settled && !each.lost);
 }
 
 /** Returns one participant's prepare and settle steps, for `runTwoPhase`. */
-function shareOf<T extends object>({ id, pointer }: Trading<T>, participant: TradeParticipant<T>): TwoPhaseParticipant {
+function shareOf<T extends object>(
+	{ id, pointer }: RunningTrade<T>,
+	participant: TradeParticipant<T>,
+): TwoPhaseParticipant {
 	return {
 		prepare: () => {
 			const answer = participant.prepare(pointer, id);
@@ -290,7 +293,7 @@ function shareOf<T extends object>({ id, pointer }: Trading<T>, participant: Tra
 }
 
 /** Ends the sessions whose records did not get the trade's outcome, and removes the journal once no record needs it. */
-function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<TradeParticipant<T>>): void {
+function finish<T extends object>(trading: RunningTrade<T>, open: ReadonlyArray<TradeParticipant<T>>): void {
 	const { context, pointer } = trading;
 	for (const { profile } of open) profile.bar();
 	for (const { profile } of trading.participants) profile.finish(trading.commit);
@@ -304,7 +307,7 @@ function finish<T extends object>(trading: Trading<T>, open: ReadonlyArray<Trade
  * until those sessions have ended, and checks their records itself. Does not yield.
  */
 function clearUpLater<T extends object>(
-	{ context, pointer, participants }: Trading<T>,
+	{ context, pointer, participants }: RunningTrade<T>,
 	open: ReadonlyArray<TradeParticipant<T>>,
 ): void {
 	context.store.platform.task.spawn(() => {
@@ -314,7 +317,7 @@ function clearUpLater<T extends object>(
 	});
 }
 
-function pending<T extends object>(trading: Trading<T>, cause: BatonError): Result<TransactionOutcome> {
+function pending<T extends object>(trading: RunningTrade<T>, cause: BatonError): Result<TransactionOutcome> {
 	trading.context.trades.noteUnanswered();
 	finish(trading, trading.participants);
 	const profiles = trading.participants.map(({ profile }) => profile);
@@ -322,6 +325,6 @@ function pending<T extends object>(trading: Trading<T>, cause: BatonError): Resu
 }
 
 /** Returns the `aborted` error for a trade whose function has already run. */
-function off<T extends object>(profiles: ReadonlyArray<CommitSide<T>>, cause?: BatonError): BatonError {
+function off<T extends object>(profiles: ReadonlyArray<SessionCommits<T>>, cause?: BatonError): BatonError {
 	return aborted(profiles, cause, "trade");
 }

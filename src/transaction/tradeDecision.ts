@@ -1,5 +1,5 @@
 import { BatonError } from "../errors";
-import { Outcome, shapeOf } from "../record/shape";
+import { TxOutcome, shapeOf } from "../record/shape";
 import { hasId } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
 import {
@@ -12,17 +12,17 @@ import {
 } from "../recovery/journal";
 import { changeJournal, readRecord, removeJournal, tryJournal } from "../recovery/journalStore";
 import { err, ok, Result } from "../result";
-import { Commit } from "../session/commit";
+import { Commit } from "../session/commits/commit";
 import { SessionContext } from "../session/context";
-import { retried } from "../util/operation";
-import { quickFor } from "../util/retry";
+import { retried } from "../util/threads/operation";
+import { quickFor } from "../util/threads/retry";
 import { COMMIT } from "../util/timing";
 import { tradeError } from "./txErrors";
 import { TradeParticipant } from "./tradeParticipant";
 import { DecisionRecord } from "./twoPhase";
 
 /** The state of one running trade. */
-export interface Trading<T extends object> {
+export interface RunningTrade<T extends object> {
 	readonly context: Pick<SessionContext<T>, "store" | "gate" | "retry" | "trades">;
 	readonly id: string;
 	readonly commit: Commit;
@@ -33,7 +33,7 @@ export interface Trading<T extends object> {
 const OPENINGS = quickFor(COMMIT.write);
 
 /** Returns the functions with which `runTwoPhase` creates, commits or aborts a trade's journal. */
-export function tradeDecision<T extends object>(trading: Trading<T>): DecisionRecord {
+export function tradeDecision<T extends object>(trading: RunningTrade<T>): DecisionRecord {
 	const first = journalOf(trading);
 	let [last, tries] = [first, 0];
 	const nextTry = (): Journal => {
@@ -48,7 +48,7 @@ export function tradeDecision<T extends object>(trading: Trading<T>): DecisionRe
 	};
 }
 
-function open<T extends object>(trading: Trading<T>, nextTry: () => Journal): BatonError | undefined {
+function open<T extends object>(trading: RunningTrade<T>, nextTry: () => Journal): BatonError | undefined {
 	const { context, pointer, participants } = trading;
 	const created = trading.commit.insist(() =>
 		retried(context.store.platform, OPENINGS, () => {
@@ -73,7 +73,7 @@ function open<T extends object>(trading: Trading<T>, nextTry: () => Journal): Ba
 	);
 }
 
-function commit<T extends object>(trading: Trading<T>, made: Journal): Result<Outcome> {
+function commit<T extends object>(trading: RunningTrade<T>, made: Journal): Result<TxOutcome> {
 	const { participants } = trading;
 	const decided = trading.commit.insist(() => decide(trading, (value) => commitJournal(value, made)));
 	if (!decided.success) return decided;
@@ -87,7 +87,7 @@ function commit<T extends object>(trading: Trading<T>, made: Journal): Result<Ou
 }
 
 /** Stores the abort in the journal before any record is settled, since a failed prepare may still have been applied. */
-function abort<T extends object>(trading: Trading<T>): Result<Outcome> {
+function abort<T extends object>(trading: RunningTrade<T>): Result<TxOutcome> {
 	const decided = trading.commit.insist(
 		() => decide(trading, (value) => decideJournal(value, trading.pointer.Token, "Aborted")),
 		() => trading.commit.hasEditsOnTop(),
@@ -96,13 +96,13 @@ function abort<T extends object>(trading: Trading<T>): Result<Outcome> {
 }
 
 function decide<T extends object>(
-	{ context: { store }, pointer }: Trading<T>,
+	{ context: { store }, pointer }: RunningTrade<T>,
 	change: (value: unknown) => JournalDecision,
 ): Result<JournalDecision> {
 	return changeJournal(store, pointer.Key, change, COMMIT.decision);
 }
 
-function journalOf<T extends object>({ id, pointer, participants }: Trading<T>): Journal {
+function journalOf<T extends object>({ id, pointer, participants }: RunningTrade<T>): Journal {
 	const entries: Record<string, Journal["Entries"][string]> = {};
 	const userIds = new Array<number>();
 	for (const participant of participants) {
@@ -124,7 +124,7 @@ function journalOf<T extends object>({ id, pointer, participants }: Trading<T>):
  * Returns true if a participant's record has the trade's id, which only a committed trade stores. This shows the
  * outcome after another server has finished the trade and removed its journal. Yields.
  */
-function hasCommitted<T extends object>({ context, id, participants }: Trading<T>): boolean {
+function hasCommitted<T extends object>({ context, id, participants }: RunningTrade<T>): boolean {
 	return participants.some(({ profile }) => {
 		const found = readRecord(context.store, profile.key);
 		if (!found.success || found.value === undefined) return false;

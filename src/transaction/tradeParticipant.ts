@@ -5,9 +5,9 @@ import { StoredPointer } from "../record/types";
 import { DataPart, preparingTrade, settlingTrade } from "../record/write";
 import { JournalEntry } from "../recovery/journal";
 import { err, ok, Result } from "../result";
-import { CommitSide } from "../session/commitSide";
-import { SessionWrite } from "../session/sender";
-import { quickFor } from "../util/retry";
+import { SessionCommits } from "../session/sessionCommits";
+import { SessionWrite } from "../session/writes/sender";
+import { quickFor } from "../util/threads/retry";
 import { COMMIT } from "../util/timing";
 
 /** The result of a participant's write, if the store responded. */
@@ -35,7 +35,7 @@ export class TradeParticipant<T extends object> {
 	private prepared?: DataPart;
 
 	public constructor(
-		public readonly profile: CommitSide<T>,
+		public readonly profile: SessionCommits<T>,
 		/** The participant's data after the trade. */
 		public readonly outcome: DeepReadonly<T>,
 	) {}

@@ -1,9 +1,9 @@
-import { Cooldown } from "../session/cooldown";
+import { Cooldown } from "../session/commits/cooldown";
 import { OpenProfile } from "../session/openProfile";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { err, Result } from "../result";
-import { followOutside } from "../util/deciding";
-import { gameCallsOf } from "../util/gameCalls";
+import { followOutside } from "../editing/runOutside";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { noteCallSite } from "../util/gameLine";
 import { cooldownsOf, firstClosed, NESTED_CURE } from "./whileReserved";
 import { TransactionContext, TransactionProfile } from "./context";

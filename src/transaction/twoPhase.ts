@@ -1,11 +1,11 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { Outcome } from "../record/shape";
+import { TxOutcome } from "../record/shape";
 import { Result } from "../result";
-import { Commit } from "../session/commit";
-import { invariant, isBroken, reportBug } from "../util/invariant";
-import { runAll } from "../util/parallel";
-import { Ending, withCleanup } from "../util/scriptTimeouts";
+import { Commit } from "../session/commits/commit";
+import { invariant, isBroken, reportBug } from "../util/diagnostics/invariant";
+import { runAll } from "../util/threads/parallel";
+import { BodyResult, withCleanup } from "../util/threads/scriptTimeouts";
 
 /** The record that decides a two-phase commit: a trade's journal or a transaction's marker. */
 export interface DecisionRecord {
@@ -18,9 +18,9 @@ export interface DecisionRecord {
 	 * Tries to commit by compare-and-set, which races with aborts by other servers. Yields. An error means the outcome
 	 * is unknown.
 	 */
-	readonly commit: () => Result<Outcome>;
+	readonly commit: () => Result<TxOutcome>;
 	/** Aborts after a failed prepare. Yields. An error means the abort is not stored yet. */
-	readonly abort: () => Result<Outcome>;
+	readonly abort: () => Result<TxOutcome>;
 }
 
 /** One record's steps in a two-phase commit. */
@@ -28,7 +28,7 @@ export interface TwoPhaseParticipant {
 	/** Phase one: makes the record able to either commit or abort. Yields. Returns an error to abort. */
 	readonly prepare: () => BatonError | undefined;
 	/** Phase two: applies the decided outcome to the record. Yields. */
-	readonly settle: (outcome: Outcome) => void;
+	readonly settle: (outcome: TxOutcome) => void;
 }
 
 /** The result of {@link runTwoPhase}. */
@@ -36,7 +36,7 @@ export type TwoPhaseEnding =
 	/** The commit did not begin. */
 	| { readonly kind: "refused"; readonly problem: BatonError }
 	/** The outcome is decided. `problem` is the error from phase one, if any. */
-	| { readonly kind: "decided"; readonly outcome: Outcome; readonly problem?: BatonError }
+	| { readonly kind: "decided"; readonly outcome: TxOutcome; readonly problem?: BatonError }
 	/** The decision's write failed without a response. The next load of a participant finds out the outcome. */
 	| { readonly kind: "unknown"; readonly cause: BatonError };
 
@@ -79,7 +79,7 @@ export function firstProblem(
 	steps: ReadonlyArray<() => BatonError | undefined>,
 ): BatonError | undefined {
 	let problem: BatonError | undefined;
-	const onEnd = (ending: Ending<BatonError | undefined>): void => {
+	const onEnd = (ending: BodyResult<BatonError | undefined>): void => {
 		if (!ending.ok && isBroken(ending.thrown)) reportBug(platform, ending.thrown);
 		problem ??= ending.ok
 			? ending.value

@@ -1,4 +1,4 @@
-import { runAll } from "../util/parallel";
+import { runAll } from "../util/threads/parallel";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { LocklessParticipant, WaitBound } from "./locklessParticipant";

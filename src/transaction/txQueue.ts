@@ -1,9 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
-import { Extras } from "../session/extras";
+import { UnlistedEdits } from "../session/unlistedEdits";
 import { perPlatform } from "../util/perPlatform";
-import { Ending, runSteps, withCleanup } from "../util/scriptTimeouts";
+import { BodyResult, runSteps, withCleanup } from "../util/threads/scriptTimeouts";
 import { POLL_SECONDS } from "../util/timing";
 import { awaitStart, backpressureOf } from "./backpressure";
 import { LocklessParticipant } from "./locklessParticipant";
@@ -100,7 +100,7 @@ class TxQueue {
 	private lead(leader: TxRequest): void {
 		const keys = leader.lockless.map((each) => each.another());
 		for (const key of keys) key.reserve();
-		const extras = new Extras(this.platform, leader.participants[0].context.markers);
+		const extras = new UnlistedEdits(this.platform, leader.participants[0].context.markers);
 		const commit = (): Replies => this.commit(leader, keys, extras);
 		withCleanup(this.platform, commit, (ending) =>
 			runSteps(this.platform, [() => extras.end(false), () => this.conclude(leader, keys, ending)]),
@@ -110,7 +110,7 @@ class TxQueue {
 	private conclude(
 		leader: TxRequest,
 		keys: ReadonlyArray<LocklessParticipant<object>>,
-		ending: Ending<Replies>,
+		ending: BodyResult<Replies>,
 	): void {
 		const members = this.groupOf(leader).filter((each) => each.isRunning || (!ending.ok && each === leader));
 		// End all reservations before any reply. A caller that resumes may at once use another request's profile, and
@@ -130,7 +130,11 @@ class TxQueue {
 		runSteps(this.platform, [...unreserves, ...replies, planNext]);
 	}
 
-	private commit(leader: TxRequest, keys: ReadonlyArray<LocklessParticipant<object>>, extras: Extras): Replies {
+	private commit(
+		leader: TxRequest,
+		keys: ReadonlyArray<LocklessParticipant<object>>,
+		extras: UnlistedEdits,
+	): Replies {
 		const { platform } = this;
 		const tx: Tx = { id: platform.http.GenerateGUID(false), ...leader.settings.timing };
 		// Do most of the waiting before locking keys that other servers need.

@@ -1,15 +1,15 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
-import { backlogOf } from "../session/backlog";
-import { Cooldown } from "../session/cooldown";
-import { Decider, Extras } from "../session/extras";
+import { backlogOf } from "../session/commits/backlog";
+import { Cooldown } from "../session/commits/cooldown";
+import { CommitFunction, UnlistedEdits } from "../session/unlistedEdits";
 import { ReservedPhase } from "../session/state";
-import { repairIfTimedOut } from "../util/functionRun";
-import { gameCallsOf } from "../util/gameCalls";
+import { repairIfTimedOut } from "../editing/functionRun";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { valueOf } from "../util/noYield";
-import { inOwnThread } from "../util/ownThread";
-import { runSteps, unwrapEnding, withCleanup } from "../util/scriptTimeouts";
+import { inOwnThread } from "../util/threads/ownThread";
+import { runSteps, unwrapResult, withCleanup } from "../util/threads/scriptTimeouts";
 
 /** A profile that a trade or transaction can reserve for its exclusive use. */
 export interface Reservable {
@@ -72,15 +72,15 @@ export function whileReserved<P extends Reservable, R>(
 	const tracked = (): Result<R> => gameCallsOf(platform).track(body);
 	// Ending a reservation can run the game's listeners, or a purchase that has waited for it.
 	const steps = profiles.map((profile) => () => profile.unreserve());
-	return inOwnThread(platform, () => unwrapEnding(withCleanup(platform, tracked, () => runSteps(platform, steps))));
+	return inOwnThread(platform, () => unwrapResult(withCleanup(platform, tracked, () => runSteps(platform, steps))));
 }
 
 /**
  * Runs the commit `body`. `extras` holds the changes that the game's function made to profiles that it did not list.
  * They are kept if the commit is stored or may still be, and otherwise undone. Yields. Rethrows the errors of `body`.
  */
-export function withExtras<R>(extras: Extras, body: () => Result<R>): Result<R> {
-	return unwrapEnding(
+export function withUnlistedEdits<R>(extras: UnlistedEdits, body: () => Result<R>): Result<R> {
+	return unwrapResult(
 		withCleanup(extras.platform, body, (ended) => extras.end(ended.ok && mayBeStored(ended.value))),
 	);
 }
@@ -98,9 +98,9 @@ export const NESTED_CURE = "List all profiles in the outer call, or edit them th
  * if the function throws or yields.
  */
 export function whileDeciding<R>(
-	extras: Extras,
+	extras: UnlistedEdits,
 	profiles: ReadonlyArray<Reservable>,
-	decider: Decider,
+	decider: CommitFunction,
 	decide: () => R,
 ): R {
 	repairIfTimedOut();

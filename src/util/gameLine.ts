@@ -8,7 +8,7 @@ export const UNKNOWN_LINE = "an unknown line";
 const authors = setmetatable(new Map<Callback, Callback | string>(), { __mode: "kv" });
 
 /** Makes warnings about `wrapper` point to `author`, a game's function or a {@link gameLine}. Returns `wrapper`. */
-export function standingFor<F extends Callback>(author: Callback | string, wrapper: F): F {
+export function attributeTo<F extends Callback>(author: Callback | string, wrapper: F): F {
 	if (!typeIs(author, "string")) noteCallSite(author);
 	authors.set(wrapper, author);
 	return wrapper;

@@ -19,7 +19,7 @@ export interface NotReturned {
 	readonly traceback: string;
 }
 
-export type Ran<T> = Returned<T> | NotReturned;
+export type CallResult<T> = Returned<T> | NotReturned;
 
 /** Luau's error for a write to a frozen table. */
 const READONLY = "attempt to modify a readonly table";
@@ -60,14 +60,14 @@ export interface Closable {
 }
 
 /** The drafts that running callbacks have open, innermost last. */
-export const opened: Array<Closable> = [];
+export const openDrafts: Array<Closable> = [];
 
-/** Closes all of {@link opened} but the first `count`. {@link noYield} does so when its callback returns, throws or yields. */
-export function closeOpened(count: number): void {
-	while (opened.size() > count) {
+/** Closes all of {@link openDrafts} but the first `count`. {@link noYield} does so when its callback returns, throws or yields. */
+export function closeOpenDrafts(count: number): void {
+	while (openDrafts.size() > count) {
 		// Close it first, since a script timeout can occur between any two calls.
-		opened[opened.size() - 1].close();
-		opened.pop();
+		openDrafts[openDrafts.size() - 1].close();
+		openDrafts.pop();
 	}
 }
 
@@ -89,10 +89,10 @@ function takeWanted(): () => unknown {
  * @param cancel Ends a thread that yielded. Pass `platform.task.cancel` if a platform is available.
  * @param canUndo What {@link isUndoable} returns inside the callback.
  */
-export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void, canUndo = false): Ran<T> {
+export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void, canUndo = false): CallResult<T> {
 	let thread = idle.pop() ?? coroutine.create(runEach);
 	const outer = undoable;
-	const openBefore = opened.size();
+	const openBefore = openDrafts.size();
 	wanted = callback;
 	undoable = canUndo ? thread : undefined;
 	let [isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
@@ -103,7 +103,7 @@ export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void,
 		[isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	}
 	undoable = outer;
-	if (opened.size() > openBefore) closeOpened(openBefore);
+	if (openDrafts.size() > openBefore) closeOpenDrafts(openBefore);
 	if (!isOk) {
 		const traceback = traceOf(thread);
 		const advised = typeIs(sign, "string") ? sign.gsub(`${READONLY}$`, `%0${READONLY_CURE}`)[0] : sign;
@@ -125,7 +125,7 @@ export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void,
  * Returns a callback's value, rethrows its error, or throws if it yielded. `what` names the callback, as in
  * `the function given to profile.update`. `level` is passed to `error`.
  */
-export function valueOf<T>(ran: Ran<T>, what: string, level: number): T {
+export function valueOf<T>(ran: CallResult<T>, what: string, level: number): T {
 	if (ran.ok) return ran.value;
 	if (ran.yielded)
 		error(

@@ -103,7 +103,7 @@ export const HANDOFF = {
 /** The write-ahead log. */
 export const TAILS = {
 	/**
-	 * How long a save waits for a write of the primary log or the spill log. `Tails.writeAhead` extends this while the
+	 * How long a save waits for a write of the primary log or the spill log. `WriteAheadLog.writeAhead` extends this while the
 	 * service is slow (rule T3.3).
 	 */
 	hold: { primary: 1.2, spill: 5 },

@@ -1,6 +1,6 @@
 import { Server } from "../../kit/cloud/server";
 import { Library } from "../../src/dropIn/library";
-import { Autosave, AutosaveOptions } from "../../src/session/autosave";
+import { Autosave, AutosaveOptions } from "../../src/session/writes/autosave";
 import { RuleMutant } from "./mutant";
 import { all, classOf, isRecord, onPlatforms, onTransforms, replace } from "./seam";
 
@@ -24,7 +24,7 @@ export const builds: ReadonlyArray<RuleMutant> = [
 		rules: ["T3.4"],
 		breaks: (load) =>
 			replace(
-				classOf<Autosave>(load, "src/session/autosave", "Autosave"),
+				classOf<Autosave>(load, "src/session/writes/autosave", "Autosave"),
 				"add",
 				(add) => (autosave, profile) => {
 					const { periodSeconds } = (autosave as unknown as { readonly options: AutosaveOptions }).options;

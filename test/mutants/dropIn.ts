@@ -1,22 +1,22 @@
-import { LastLook } from "../../src/dropIn/lastLook";
-import { Scanner } from "../../src/dropIn/scanner";
-import { Session } from "../../src/dropIn/session";
-import { SizeGuard } from "../../src/dropIn/sizeGuard";
-import { Snapshots } from "../../src/dropIn/snapshots";
-import { DropInWait } from "../../src/frontEnd/dropInWait";
-import { FrontStore } from "../../src/frontEnd/frontStore";
+import { LastLook } from "../../src/dropIn/scans/lastLook";
+import { Scanner } from "../../src/dropIn/scans/scanner";
+import { ScannedSession } from "../../src/dropIn/scannedSession";
+import { SizeGuard } from "../../src/dropIn/scans/sizeGuard";
+import { Snapshots } from "../../src/dropIn/scans/snapshots";
+import { DropInWait } from "../../src/dropIn/core/dropInWait";
+import { StoreAdapter } from "../../src/dropIn/core/storeAdapter";
 import { Handoff } from "../../src/handoff/handoff";
 import { RequestBox } from "../../src/handoff/requestBox";
-import { FinalScan } from "../../src/session/finalScan";
+import { FinalScan } from "../../src/session/writes/finalScan";
 import { SessionCore } from "../../src/session/sessionCore";
-import { ForeignWait } from "../../src/sharing/foreignWait";
+import { ForeignWait } from "../../src/shareWith/foreignWait";
 import { Coordinator } from "../../src/transaction/coordinator";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
-const waits = (load: Load) => classOf<ForeignWait>(load, "src/sharing/foreignWait", "ForeignWait");
-const snapshots = (load: Load) => classOf<Snapshots>(load, "src/dropIn/snapshots", "Snapshots");
-const sessions = (load: Load) => classOf<Session>(load, "src/dropIn/session", "Session");
+const waits = (load: Load) => classOf<ForeignWait>(load, "src/shareWith/foreignWait", "ForeignWait");
+const snapshots = (load: Load) => classOf<Snapshots>(load, "src/dropIn/scans/snapshots", "Snapshots");
+const sessions = (load: Load) => classOf<ScannedSession>(load, "src/dropIn/scannedSession", "ScannedSession");
 
 /** ProfileStore's and ProfileService's API on Baton. */
 export const dropIn: ReadonlyArray<RuleMutant> = [
@@ -33,7 +33,8 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 	{
 		name: "TradeAsync scans only its participants",
 		rules: ["E12"],
-		breaks: (load) => replace(classOf<Scanner>(load, "src/dropIn/scanner", "Scanner"), "runNow", () => () => {}),
+		breaks: (load) =>
+			replace(classOf<Scanner>(load, "src/dropIn/scans/scanner", "Scanner"), "runNow", () => () => {}),
 	},
 	{
 		name: "the tables of a failed trade are scanned",
@@ -56,14 +57,14 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		name: "a write takes no final scan",
 		rules: ["S26"],
 		breaks: (load) =>
-			replace(classOf<FinalScan>(load, "src/session/finalScan", "FinalScan"), "plan", () => () => {}),
+			replace(classOf<FinalScan>(load, "src/session/writes/finalScan", "FinalScan"), "plan", () => () => {}),
 	},
 	{
 		name: "the drop-in never falls back",
 		rules: ["S27"],
 		breaks: (load) =>
 			replace(
-				classOf<DropInWait>(load, "src/frontEnd/dropInWait", "DropInWait"),
+				classOf<DropInWait>(load, "src/dropIn/core/dropInWait", "DropInWait"),
 				"evidence",
 				() => () => undefined,
 			),
@@ -78,7 +79,11 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		name: "a save that has gone through without late changes is the last",
 		rules: ["S26"],
 		breaks: (load) =>
-			replace(classOf<FinalScan>(load, "src/session/finalScan", "FinalScan"), "takeDebt", () => () => false),
+			replace(
+				classOf<FinalScan>(load, "src/session/writes/finalScan", "FinalScan"),
+				"takeDebt",
+				() => () => false,
+			),
 	},
 	{
 		name: "a holder is asked by messages alone",
@@ -91,7 +96,7 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		rules: ["S28"],
 		breaks: (load) =>
 			replace(
-				classOf<FrontStore>(load, "src/frontEnd/frontStore", "FrontStore"),
+				classOf<StoreAdapter>(load, "src/dropIn/core/storeAdapter", "StoreAdapter"),
 				"view",
 				(view) => (store) => view(store, "none"),
 			),
@@ -100,14 +105,18 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		name: "an overwrite takes every session for an earlier one",
 		rules: ["S28"],
 		breaks: (load) =>
-			replace(classOf<FrontStore>(load, "src/frontEnd/frontStore", "FrontStore"), "now", () => () => math.huge),
+			replace(
+				classOf<StoreAdapter>(load, "src/dropIn/core/storeAdapter", "StoreAdapter"),
+				"now",
+				() => () => math.huge,
+			),
 	},
 	{
 		name: "a record forgets who has posted to it",
 		rules: ["S28"],
 		breaks: (load) =>
 			replace(
-				classOf<FrontStore>(load, "src/frontEnd/frontStore", "FrontStore"),
+				classOf<StoreAdapter>(load, "src/dropIn/core/storeAdapter", "StoreAdapter"),
 				"rewrite",
 				(rewrite) => (store, key, change, waiting) =>
 					rewrite(store, key, (record) => change({ ...record, CKPosted: undefined }), waiting),
@@ -146,7 +155,7 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		rules: ["S33"],
 		scriptedOnly: "no scan of the search spans frames",
 		breaks: (load) => {
-			const looks = classOf<LastLook>(load, "src/dropIn/lastLook", "LastLook");
+			const looks = classOf<LastLook>(load, "src/dropIn/scans/lastLook", "LastLook");
 			replace(looks, "keep", (keep) => (look, owner, _snapshot, tables) => keep(look, owner, owner, tables));
 			replace(looks, "tablesOf", (tablesOf) => (look, owner) => tablesOf(look, owner, owner));
 		},
@@ -156,7 +165,11 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 		rules: ["S34"],
 		scriptedOnly: "only the differential game has that much data",
 		breaks: (load) =>
-			replace(classOf<SizeGuard>(load, "src/dropIn/sizeGuard", "SizeGuard"), "fit", () => (_guard, data) => data),
+			replace(
+				classOf<SizeGuard>(load, "src/dropIn/scans/sizeGuard", "SizeGuard"),
+				"fit",
+				() => (_guard, data) => data,
+			),
 	},
 	{
 		name: "a trade is saved without its oversized value",

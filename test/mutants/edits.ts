@@ -1,17 +1,17 @@
-import { ReadShare } from "../../src/backend/readShare";
+import { ReadLimiter } from "../../src/backend/readLimiter";
 import { RequestBudget } from "../../src/backend/requestBudget";
-import { Backlog } from "../../src/session/backlog";
-import { Commit } from "../../src/session/commit";
-import { CommitSide } from "../../src/session/commitSide";
+import { Backlog } from "../../src/session/commits/backlog";
+import { Commit } from "../../src/session/commits/commit";
+import { SessionCommits } from "../../src/session/sessionCommits";
 import { LiveData } from "../../src/session/liveData";
 import { Mailbox } from "../../src/session/mailbox";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace, seesRecord, writesRecord } from "./seam";
 
 // Most of these rules order things in memory, where the seam to Roblox cannot reach.
-const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
-const commits = (load: Load) => classOf<Commit>(load, "src/session/commit", "Commit");
-const sides = (load: Load) => classOf<CommitSide<object>>(load, "src/session/commitSide", "CommitSide");
+const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/commits/backlog", "Backlog");
+const commits = (load: Load) => classOf<Commit>(load, "src/session/commits/commit", "Commit");
+const sides = (load: Load) => classOf<SessionCommits<object>>(load, "src/session/sessionCommits", "SessionCommits");
 const lives = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
 
 /** Edits during a commit. */
@@ -104,7 +104,7 @@ export const edits: ReadonlyArray<RuleMutant> = [
 		scriptedOnly: "no game floods a large record",
 		breaks: (load) =>
 			replace(
-				classOf<ReadShare>(load, "src/backend/readShare", "ReadShare"),
+				classOf<ReadLimiter>(load, "src/backend/readLimiter", "ReadLimiter"),
 				"run",
 				() => (_share, _key, _seconds, call) => call(() => {}),
 			),

@@ -6,14 +6,14 @@ import { Shards } from "../../src/escrow/shards";
 import { SharedKeys } from "../../src/escrow/sharedKeys";
 import { DataGate } from "../../src/record/dataGate";
 import { StoredEscrow, StoredRecord } from "../../src/record/types";
-import { Writer } from "../../src/session/writer";
+import { Writer } from "../../src/session/writes/writer";
 import { Break, Load, RuleMutant } from "./mutant";
 import { classOf, onStores, onTransforms, replace, seesRecord, writesRecord } from "./seam";
 
 const queues = (load: Load) => classOf<KeyQueue>(load, "src/escrow/keyQueue", "KeyQueue");
 const archives = (load: Load) => classOf<Archive>(load, "src/escrow/archive", "Archive");
 const shards = (load: Load) => classOf<Shards>(load, "src/escrow/shards", "Shards");
-const writers = (load: Load) => classOf<Writer<object>>(load, "src/session/writer", "Writer");
+const writers = (load: Load) => classOf<Writer<object>>(load, "src/session/writes/writer", "Writer");
 
 function withState(record: StoredRecord, change: (state: StoredEscrow) => Partial<StoredEscrow>): StoredRecord {
 	const { Escrow } = record.Meta;

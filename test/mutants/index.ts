@@ -10,9 +10,9 @@ import { Load, RuleMutant } from "./mutant";
 import { outages } from "./outages";
 import { presence } from "./presence";
 import { rejoining } from "./rejoining";
-import { room } from "./room";
-import { sharing } from "./sharing";
-import { tails } from "./tails";
+import { largeLogs } from "./largeLogs";
+import { shareWith } from "./shareWith";
+import { wal } from "./wal";
 import { trades } from "./trades";
 import { transactions } from "./transactions";
 import { undone } from "./undone";
@@ -28,13 +28,13 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...trades,
 	...transactions,
 	...leaving,
-	...tails,
-	...room,
+	...wal,
+	...largeLogs,
 	...outages,
 	...underLoad,
 	...builds,
 	...messages,
-	...sharing,
+	...shareWith,
 	...edits,
 	...undone,
 	...redoRecords,

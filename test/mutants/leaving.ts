@@ -1,12 +1,12 @@
 import { ServerState } from "../../src/driver/serverState";
 import { Messenger } from "../../src/message/messenger";
-import { GameCalls } from "../../src/util/gameCalls";
+import { GameCalls } from "../../src/util/threads/gameCalls";
 import { StoredMeta, StoredRecord } from "../../src/record/types";
 import { drivers } from "./game";
 import { Load, RuleMutant } from "./mutant";
 import { changeTransforms, classOf, isRecord, onStores, replace, writesRecord } from "./seam";
 
-const gameCalls = (load: Load) => classOf<GameCalls>(load, "src/util/gameCalls", "GameCalls");
+const gameCalls = (load: Load) => classOf<GameCalls>(load, "src/util/threads/gameCalls", "GameCalls");
 
 /** Rules 7.1 to 7.5: leaving. */
 export const leaving: ReadonlyArray<RuleMutant> = [

@@ -1,16 +1,16 @@
-import { Backlog } from "../../src/session/backlog";
-import { Pace } from "../../src/session/pace";
+import { Backlog } from "../../src/session/commits/backlog";
+import { CommitRate } from "../../src/session/commits/commitRate";
 import { RedoTracker } from "../../src/session/redo/tracker";
-import { GenerationWriter } from "../../src/tails/generationWriter";
-import { OwnSpill } from "../../src/tails/spill";
-import { Tails } from "../../src/tails/tails";
+import { GenerationWriter } from "../../src/wal/generationWriter";
+import { SpillLog } from "../../src/wal/spillLog";
+import { WriteAheadLog } from "../../src/wal/writeAheadLog";
 import { Backpressure } from "../../src/transaction/backpressure";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
-const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
+const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/commits/backlog", "Backlog");
 const trackers = (load: Load) => classOf<RedoTracker>(load, "src/session/redo/tracker", "RedoTracker");
-const spills = (load: Load) => classOf<OwnSpill>(load, "src/tails/spill", "OwnSpill");
+const spills = (load: Load) => classOf<SpillLog>(load, "src/wal/spillLog", "SpillLog");
 const EXEMPT = "the search exempts a save ahead of a failing log";
 
 /** Faults that show only on a busy server, in a partial outage, or with `logStore`. */
@@ -35,7 +35,12 @@ export const underLoad: ReadonlyArray<RuleMutant> = [
 		name: "commits have no pace",
 		rules: ["E27"],
 		scriptedOnly: "the search has no goal for the write quota",
-		breaks: (load) => replace(classOf<Pace>(load, "src/session/pace", "Pace"), "isExceeded", () => () => false),
+		breaks: (load) =>
+			replace(
+				classOf<CommitRate>(load, "src/session/commits/commitRate", "CommitRate"),
+				"isExceeded",
+				() => () => false,
+			),
 	},
 	{
 		name: "calls wait only above the pace",
@@ -99,7 +104,12 @@ export const underLoad: ReadonlyArray<RuleMutant> = [
 		name: "a failing log is not retried when a record accepts a write",
 		rules: ["T5.8"],
 		scriptedOnly: EXEMPT,
-		breaks: (load) => replace(classOf<Tails>(load, "src/tails/tails", "Tails"), "retryAfterOutage", () => () => {}),
+		breaks: (load) =>
+			replace(
+				classOf<WriteAheadLog>(load, "src/wal/writeAheadLog", "WriteAheadLog"),
+				"retryAfterOutage",
+				() => () => {},
+			),
 	},
 	{
 		name: "the log ignores logStore",
@@ -107,7 +117,7 @@ export const underLoad: ReadonlyArray<RuleMutant> = [
 		scriptedOnly: "the default store is safe too",
 		breaks: (load) =>
 			replace(
-				classOf<GenerationWriter>(load, "src/tails/generationWriter", "GenerationWriter"),
+				classOf<GenerationWriter>(load, "src/wal/generationWriter", "GenerationWriter"),
 				"prefersSpill",
 				() => () => false,
 			),

@@ -3,7 +3,7 @@ import { Messenger } from "../../src/message/messenger";
 import { Delivery, MessageRules } from "../../src/record/inbox/messageRules";
 import { StoredMessage, StoredRecord } from "../../src/record/types";
 import { Mailbox } from "../../src/session/mailbox";
-import { Unsaved } from "../../src/session/unsaved";
+import { TailBuilder } from "../../src/session/writes/tailBuilder";
 import { Break, Load, RuleMutant } from "./mutant";
 import { changeTransforms, classOf, isRecord, onStores, onTransforms, replace, writesRecord } from "./seam";
 
@@ -178,7 +178,7 @@ export const messages: ReadonlyArray<RuleMutant> = [
 		name: "a tail does not name the messages whose effect it has",
 		rules: ["9.16"],
 		breaks: (load) => {
-			const unsaved = classOf<Unsaved>(load, "src/session/unsaved", "Unsaved");
+			const unsaved = classOf<TailBuilder>(load, "src/session/writes/tailBuilder", "TailBuilder");
 			replace(
 				unsaved,
 				"tailOf",

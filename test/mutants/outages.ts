@@ -1,6 +1,6 @@
-import { GenerationWriter } from "../../src/tails/generationWriter";
-import { PeerTails } from "../../src/tails/peerTails";
-import { TailSlots } from "../../src/tails/slots";
+import { GenerationWriter } from "../../src/wal/generationWriter";
+import { PeerTails } from "../../src/wal/peerTails";
+import { TailSlots } from "../../src/wal/slots";
 import { RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
@@ -11,7 +11,7 @@ export const outages: ReadonlyArray<RuleMutant> = [
 		rules: ["T5.8"],
 		breaks: (load) =>
 			replace(
-				classOf<GenerationWriter>(load, "src/tails/generationWriter", "GenerationWriter"),
+				classOf<GenerationWriter>(load, "src/wal/generationWriter", "GenerationWriter"),
 				"canFailOver",
 				() => () => false,
 			),
@@ -22,7 +22,7 @@ export const outages: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => {
 			const { ok } = load("src/result") as typeof import("../../src/result");
 			replace(
-				classOf<PeerTails>(load, "src/tails/peerTails", "PeerTails"),
+				classOf<PeerTails>(load, "src/wal/peerTails", "PeerTails"),
 				"closeSpill",
 				(close) => (peers, jobId, entry) =>
 					typeIs(entry, "table") && entry.V === 1 ? ok({ entry }) : close(peers, jobId, entry),
@@ -33,7 +33,7 @@ export const outages: ReadonlyArray<RuleMutant> = [
 		name: "a generation that outgrows the primary log leaves its redo record out",
 		rules: ["T1.5"],
 		breaks: (load) =>
-			replace(classOf<TailSlots>(load, "src/tails/slots", "TailSlots"), "generation", (generation) => (slots) => {
+			replace(classOf<TailSlots>(load, "src/wal/slots", "TailSlots"), "generation", (generation) => (slots) => {
 				if (generation(slots).bytes > 1000 * slots.players())
 					for (const slot of slots.listed)
 						if (slot.collected?.tail.N !== undefined)

@@ -1,4 +1,4 @@
-import { LifeWatch } from "../../src/handoff/lifeWatch";
+import { CrashDetector } from "../../src/handoff/crashDetector";
 import { Presence } from "../../src/handoff/presence";
 import { Pace } from "../../src/util/pace";
 import { Load, RuleMutant } from "./mutant";
@@ -7,7 +7,7 @@ import { classOf, onMaps, onPlatforms, replace, seesRecord, writesRecord } from 
 /** The map of all servers' presence keys. */
 const MAP = "CKPresence";
 
-const watches = (load: Load) => classOf<LifeWatch>(load, "src/handoff/lifeWatch", "LifeWatch");
+const watches = (load: Load) => classOf<CrashDetector>(load, "src/handoff/crashDetector", "CrashDetector");
 const presences = (load: Load) => classOf<Presence>(load, "src/handoff/presence", "Presence");
 
 /** Rules 3.1 to 3.6: presence and takeover. */

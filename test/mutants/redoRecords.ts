@@ -1,10 +1,10 @@
 import { Replayer } from "../../src/recovery/replayer";
 import { ReplayResult } from "../../src/recovery/takeoverPlan";
-import { Backlog } from "../../src/session/backlog";
-import { Commit } from "../../src/session/commit";
-import { CommitSide } from "../../src/session/commitSide";
-import { EarlierChanges } from "../../src/session/earlierChanges";
-import { WriteSequence } from "../../src/session/writeSequence";
+import { Backlog } from "../../src/session/commits/backlog";
+import { Commit } from "../../src/session/commits/commit";
+import { SessionCommits } from "../../src/session/sessionCommits";
+import { EarlierChanges } from "../../src/session/commits/earlierChanges";
+import { WriteSequence } from "../../src/session/writes/writeSequence";
 import { RedoParticipant } from "../../src/session/redo/participant";
 import { RedoTracker } from "../../src/session/redo/tracker";
 import { Load, RuleMutant } from "./mutant";
@@ -13,9 +13,9 @@ import { classOf, replace, seesRecord, writesRecord } from "./seam";
 /** As in `src/record/shape.ts`, which Node cannot load. */
 const FENCED_SEQ = 1e9;
 
-const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/backlog", "Backlog");
-const commits = (load: Load) => classOf<Commit>(load, "src/session/commit", "Commit");
-const sequences = (load: Load) => classOf<WriteSequence>(load, "src/session/writeSequence", "WriteSequence");
+const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/commits/backlog", "Backlog");
+const commits = (load: Load) => classOf<Commit>(load, "src/session/commits/commit", "Commit");
+const sequences = (load: Load) => classOf<WriteSequence>(load, "src/session/writes/writeSequence", "WriteSequence");
 const participants = (load: Load) => classOf<RedoParticipant>(load, "src/session/redo/participant", "RedoParticipant");
 const trackers = (load: Load) => classOf<RedoTracker>(load, "src/session/redo/tracker", "RedoTracker");
 
@@ -140,7 +140,7 @@ export const redoRecords: ReadonlyArray<RuleMutant> = [
 		rules: ["E21"],
 		breaks: (load) =>
 			replace(
-				classOf<CommitSide<object>>(load, "src/session/commitSide", "CommitSide"),
+				classOf<SessionCommits<object>>(load, "src/session/sessionCommits", "SessionCommits"),
 				"cut",
 				(cut) => (side) => {
 					rawset(side["session"].redo, "issue", () => undefined);
@@ -173,7 +173,7 @@ export const redoRecords: ReadonlyArray<RuleMutant> = [
 		rules: ["9.17"],
 		breaks: (load) =>
 			replace(
-				classOf<EarlierChanges>(load, "src/session/earlierChanges", "EarlierChanges"),
+				classOf<EarlierChanges>(load, "src/session/commits/earlierChanges", "EarlierChanges"),
 				"awaitWritten",
 				() => () => {},
 			),

@@ -1,15 +1,15 @@
 import { BoundPosts } from "../../src/dropIn/boundPosts";
-import { Overwrites } from "../../src/dropIn/overwrites";
-import { Extras } from "../../src/session/extras";
+import { Overwrites } from "../../src/dropIn/warnings/overwrites";
+import { UnlistedEdits } from "../../src/session/unlistedEdits";
 import { LiveData } from "../../src/session/liveData";
-import { ScriptTimeouts } from "../../src/util/scriptTimeouts";
+import { ScriptTimeouts } from "../../src/util/threads/scriptTimeouts";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
-const extras = (load: Load) => classOf<Extras>(load, "src/session/extras", "Extras");
+const extras = (load: Load) => classOf<UnlistedEdits>(load, "src/session/unlistedEdits", "UnlistedEdits");
 const liveData = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
 const posts = (load: Load) => classOf<BoundPosts>(load, "src/dropIn/boundPosts", "BoundPosts");
-const timeouts = (load: Load) => classOf<ScriptTimeouts>(load, "src/util/scriptTimeouts", "ScriptTimeouts");
+const timeouts = (load: Load) => classOf<ScriptTimeouts>(load, "src/util/threads/scriptTimeouts", "ScriptTimeouts");
 const scriptedOnly = "no function of the search's games does so";
 
 /** What a commit's function does beside changing its own profiles. */
@@ -43,7 +43,7 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		name: "a listener's reaction to an undo event is kept",
 		rules: ["E26"],
 		breaks: (load) => {
-			const { events } = load("src/util/pendingEvents") as { events: { mode: string } };
+			const { events } = load("src/editing/pendingEvents") as { events: { mode: string } };
 			replace(liveData(load), "revert", (revert) => (each, before) => {
 				if (events.mode !== "muted") revert(each, before);
 			});
@@ -53,7 +53,7 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		name: "a function with allOrNothing succeeds without its rejected edit",
 		rules: ["E28"],
 		breaks: (load) => {
-			(load("src/util/functionRun") as { runsAroundEdit: () => Array<never> }).runsAroundEdit = () => [];
+			(load("src/editing/functionRun") as { runsAroundEdit: () => Array<never> }).runsAroundEdit = () => [];
 		},
 	},
 	{
@@ -82,6 +82,6 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		rules: ["S32"],
 		scriptedOnly: "the search's games keep their state in Data",
 		breaks: (load) =>
-			replace(classOf<Overwrites>(load, "src/dropIn/overwrites", "Overwrites"), "note", () => () => {}),
+			replace(classOf<Overwrites>(load, "src/dropIn/warnings/overwrites", "Overwrites"), "note", () => () => {}),
 	},
 ];

@@ -142,7 +142,7 @@ async function main(): Promise<void> {
 		playReplay(place, { seed: 1, onProgress, onLog: note }),
 	);
 	const tables = { write, compares: true };
-	writeOrCompare("docs/cost.md", "the replay", benchMarkdown(replay), tables);
+	writeOrCompare("docs/benchmarks.md", "the replay", benchMarkdown(replay), tables);
 	if (json !== true) print(benchTable(replay, process.stdout.columns));
 	if (given.replay === true) {
 		if (json === true) print(benchJson(replay));

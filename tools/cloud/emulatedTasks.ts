@@ -76,7 +76,7 @@ export class EmulatedTasks {
 			buildTree(join(this.folder, "cloud.rbxlx"), {
 				$className: "DataModel",
 				...service("ServerScriptService", {
-					Baton: folderOf({ src: compiled("src"), kit: compiled("kit"), desk: compiled("desk") }),
+					Baton: folderOf({ src: compiled("src"), kit: compiled("kit"), admin: compiled("admin") }),
 				}),
 				...service("ReplicatedStorage", { include: INCLUDE }),
 			}),

@@ -15,8 +15,8 @@ export interface ReferencePage {
 /** The types that the signatures name, as `file#name`. */
 const TYPES: ReadonlyArray<string> = [
 	"src/backend/factory#BackendFactory",
-	"src/util/warnings#BatonWarning",
-	"src/session/editing#EditPath",
+	"src/util/diagnostics/warnings#BatonWarning",
+	"src/session/edits/editing#EditPath",
 	"src/driver/erase#ErasureTemplate",
 	"src/escrow/types#EscrowDefinition",
 	"src/escrow/types#EscrowOutcome",
@@ -24,13 +24,13 @@ const TYPES: ReadonlyArray<string> = [
 	"kit/cloud/faults#FaultEffect",
 	"kit/cloud/faults#FaultHandle",
 	"src/driver/monitoring#Health",
-	"src/legacy/importLegacy#ImportLegacy",
+	"src/importers/importLegacy#ImportLegacy",
 	"src/leaderboard/leaderboard#LeaderboardOptions",
 	"src/replication/leaderstats#LeaderstatsOptions",
 	"src/errors#LockHolder",
-	"src/util/metrics#MetricHandler",
-	"src/data/migrations#Migration",
-	"src/legacy/fromProfileStore#ProfileExtras",
+	"src/util/diagnostics/metrics#MetricHandler",
+	"src/record/migrations#Migration",
+	"src/importers/fromProfileStore#ProfileExtras",
 	"src/driver/observers#ProfileObserver",
 	"src/leaderboard/boardStore#RankedUser",
 	"src/receipts/receipts#ReceiptHandler",
@@ -58,7 +58,7 @@ const TYPES: ReadonlyArray<string> = [
 	"src/transaction/context#Transactable",
 	"src/transaction/options#TransactionOutcome",
 	"src/platform/user#UserLike",
-	"src/util/warnings#WarningSeverity",
+	"src/util/diagnostics/warnings#WarningSeverity",
 ];
 
 /** The pages of `docs/reference` by their file's name. */
@@ -93,7 +93,7 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 			Functions: [
 				["src/transaction/trade#trade"],
 				["src/transaction/transaction#transaction"],
-				["src/session/editing#editing"],
+				["src/session/edits/editing#editing"],
 			],
 			"Transaction context": [["src/transaction/context#TransactionContext", "ctx."]],
 			"Transaction options": [["src/transaction/options#TransactionOptions"]],
@@ -148,13 +148,13 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 		summary: "`fromProfileStore`, `fromLapis`, `fromDataStore2`, `TradeAsync` and `OnEscrow`",
 		sections: {
 			Imports: [
-				["src/legacy/fromProfileStore#fromProfileStore"],
-				["src/legacy/fromLapis#fromLapis"],
-				["src/legacy/fromDataStore2#fromDataStore2"],
+				["src/importers/fromProfileStore#fromProfileStore"],
+				["src/importers/fromLapis#fromLapis"],
+				["src/importers/fromDataStore2#fromDataStore2"],
 			],
 			"Import options": [
-				["src/legacy/legacyOptions#LegacyOptions"],
-				["src/legacy/fromDataStore2#DataStore2Options"],
+				["src/importers/legacyOptions#LegacyOptions"],
+				["src/importers/fromDataStore2#DataStore2Options"],
 			],
 			"Drop-in additions": [
 				["src/dropIn/storeTypes#StoreOfProfiles#TradeAsync", "store."],
@@ -222,11 +222,11 @@ editing(change: (data: Draft<T>, info: ReceiptInfo) => unknown, path?: EditPath)
 /** The page or section with an example of each main call. */
 export const EXAMPLES: Readonly<Record<string, string>> = {
 	allOrNothing: "getting-started.md",
-	strict: "drafts.md",
+	strict: "edits-in-depth.md",
 	"driver.attach": "getting-started.md",
 	"driver.load": "recipes.md#save-slots",
 	"driver.lockless": "lockless.md",
-	"driver.message": "reach.md",
+	"driver.message": "messages.md",
 	"driver.profileOf": "getting-started.md#4-handle-a-remote-and-wait-for-the-profile",
 	"driver.observe": "sessions.md#in-other-scripts",
 	"driver.peek": "support.md#look-up",
@@ -238,11 +238,11 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
 	editing: "trades.md",
 	trade: "trades.md",
 	transaction: "transactions.md",
-	receipts: "receipts.md",
+	receipts: "purchases.md",
 	boundReceipts: "recipes.md#bindreceipthandler",
-	replicate: "client.md",
+	replicate: "replication.md",
 	replica: "getting-started.md#5-show-the-coins-and-pets",
-	replicas: "client.md#for-everybody",
+	replicas: "replication.md#for-everybody",
 	leaderstats: "getting-started.md#5-show-the-coins-and-pets",
 	leaderboard: "leaderboards.md",
 	escrow: "escrow.md#a-guild-bank",
@@ -253,8 +253,8 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
 	fromProfileStore: "importing.md#from-profilestore-or-lapis",
 	fromDataStore2: "importing.md#from-datastore2",
 	httpBackend: "record-server.md#start-it",
-	"store.TradeAsync": "moving-over.md#trades",
-	"ctx.send": "reach.md",
-	"message.send": "reach.md",
+	"store.TradeAsync": "from-profilestore.md#trades",
+	"ctx.send": "messages.md",
+	"message.send": "messages.md",
 	"cloud.startServer": "testing.md",
 };

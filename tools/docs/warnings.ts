@@ -3,9 +3,9 @@ import ts from "typescript";
 import { fromRoot } from "../lib/root.ts";
 
 export const WARNINGS_PAGE = fromRoot("docs", "warnings.md");
-const SOURCE = fromRoot("src", "util", "warningCodes.ts");
+const SOURCE = fromRoot("src", "util", "diagnostics", "warningCodes.ts");
 
-const HEAD = `<!-- npm run docs -- --write generates this page from src/util/warningCodes.ts -->
+const HEAD = `<!-- npm run docs -- --write generates this page from src/util/diagnostics/warningCodes.ts -->
 
 # Warnings
 

@@ -7,11 +7,12 @@ export const LAYERS = [
 	"util",
 	"backend",
 	"data",
-	"legacy",
+	"editing",
+	"importers",
 	"record",
-	"sharing",
+	"shareWith",
 	"client",
-	"tails",
+	"wal",
 	"handoff",
 	"recovery",
 	"repair",
@@ -23,7 +24,6 @@ export const LAYERS = [
 	"receipts",
 	"leaderboard",
 	"replication",
-	"frontEnd",
 	"dropIn",
 	"escrow",
 	"compat",
@@ -41,10 +41,10 @@ export function importsOf(layer, paths) {
 export const BOUNDARIES = [
 	{
 		files: ["src/dropIn/**/*.ts"],
-		// Every game loads that file, so it must not load the front end.
-		ignores: ["src/dropIn/index.ts"],
-		regex: "^\\.\\./(?!frontEnd$)",
-		message: "The drop-in uses the core through src/frontEnd/index.ts: export it there.",
+		// Every game loads index.ts, so it must not load `core`.
+		ignores: ["src/dropIn/index.ts", "src/dropIn/core/*.ts"],
+		regex: `^(\\.\\./)+(${LAYERS.join("|")}|errors|result|index|internal)(/|$)|/core/`,
+		message: "The drop-in uses the core through src/dropIn/core/index.ts: export it there.",
 	},
 	{
 		files: ["src/escrow/**/*.ts"],
@@ -52,7 +52,7 @@ export const BOUNDARIES = [
 		message: "Escrows use the drop-in through src/dropIn/forEscrows.ts: export it there.",
 	},
 	{
-		files: ["desk/**/*.ts"],
+		files: ["admin/**/*.ts"],
 		regex: "^(\\.\\./)+(kit/|src(?!/internal$))",
 		message: "The desk uses the core through src/internal.ts, and nothing of the test kit.",
 	},

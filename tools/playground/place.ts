@@ -5,7 +5,7 @@ import { partOfPlace } from "../lib/partOfPlace.ts";
 const KEPT = [
 	["ServerScriptService", "Baton", "src"],
 	["ServerScriptService", "Baton", "kit", "cloud"],
-	["ServerScriptService", "Baton", "desk", "encoding"],
+	["ServerScriptService", "Baton", "admin", "encoding"],
 	["ServerScriptService", "Baton", "scenarios", "cases"],
 	["ServerScriptService", "Baton", "bench", "peers"],
 	["ReplicatedStorage", "include", "RuntimeLib"],

@@ -7,7 +7,7 @@ import { RUNTIME } from "./luauPackage.ts";
 
 const IMPORT = /TS\.import\(script, game:GetService\("\w+"\)((?:, "[^"]+")+)\)/g;
 const HEADER = /^local TS = require\(.*\)\n/m;
-/** What the Node side gives Luau: see `desk/node/host.ts`. */
+/** What the Node side gives Luau: see `admin/node/host.ts`. */
 const HOST = ["hostTake", "hostPiece", "hostFetch", "hostTell", "hostGuid"];
 
 /** The path of a module from the names by which the compiled code finds it in the test place. */
@@ -45,7 +45,7 @@ export function deskBundle(compiled: string): string {
 		if (rest !== null) throw new StepFailure(`${path} needs more of the runtime library: ${rest[0]}`);
 		modules.set(path, code);
 	};
-	add("desk/node");
+	add("admin/node");
 	const parts = [...modules].map(([path, code]) => `modules["${path}"] = function()\n${code}end\n`);
 	return `local modules, made = {}, {}
 local function import(path)
@@ -55,6 +55,6 @@ local function import(path)
 	return made[path]
 end
 local __DESK_HOST = { ${HOST.map((name) => `${name} = ${name}`).join(", ")} }
-${parts.join("")}import("desk/node")
+${parts.join("")}import("admin/node")
 `;
 }

@@ -12,7 +12,7 @@ import { partOfPlace } from "../lib/partOfPlace.ts";
 /** What the kit has of the test place: the emulated cloud, what specs call, and TestEZ for games that have none. */
 const KEPT = [
 	["ServerScriptService", "Baton", "kit"],
-	["ServerScriptService", "Baton", "desk", "encoding"],
+	["ServerScriptService", "Baton", "admin", "encoding"],
 	["ReplicatedStorage", "include", "RuntimeLib"],
 	["ReplicatedStorage", "include", "Promise"],
 	["ReplicatedStorage", "include", "node_modules", "@rbxts", "testez"],

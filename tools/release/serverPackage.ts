@@ -40,10 +40,10 @@ export async function buildServerTypes(out: string): Promise<void> {
 		...["-p", fromRoot("server", "tsconfig.types.json"), ...types],
 	]);
 	if (code !== 0) throw new StepFailure("the types of the desk do not compile", output);
-	// The package does not contain desk/, so replace the references to its declarations with their text.
+	// The package does not contain admin/, so replace the references to its declarations with their text.
 	for (const name of ["types.d.ts", "protocol.d.ts"]) {
 		const path = join(out, "types", name);
-		const own = readFileSync(path, "utf8").replace(/^.* from "(\.\.\/)+desk\/.*\r?\n/gm, "");
-		writeFileSync(path, readFileSync(fromRoot("desk", name), "utf8") + own);
+		const own = readFileSync(path, "utf8").replace(/^.* from "(\.\.\/)+admin\/.*\r?\n/gm, "");
+		writeFileSync(path, readFileSync(fromRoot("admin", name), "utf8") + own);
 	}
 }

@@ -7,7 +7,7 @@ import { unlessUnchanged } from "../lib/unchanged.ts";
 
 const PROJECT = "tools/scenarios/scenarios.project.json";
 const PLACE = "build/scenarios.rbxlx";
-const FOLDERS = ["src", "scenarios/cases", "kit/cloud", "desk"];
+const FOLDERS = ["src", "scenarios/cases", "kit/cloud", "admin"];
 const inputs = [...FOLDERS, "tsconfig.json", "tsconfig.scenarios.json", PROJECT];
 
 async function build(): Promise<void> {

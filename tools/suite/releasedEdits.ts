@@ -4,10 +4,12 @@ import ts from "typescript";
 import { buildOnce } from "../lib/buildOnce.ts";
 import { checkOut, type Release } from "../lib/releases.ts";
 import { fromRoot, root } from "../lib/root.ts";
+import { pathNow } from "./moves.ts";
+import { isSameTestCode } from "./sameTestCode.ts";
 
-/** Whether `file` is one of `paths`, or is in one of those folders. */
+/** Returns true if `file`, under its released or current name, is one of `paths` or is in one of those folders. */
 export function isWithin(file: string, paths: ReadonlyArray<string>): boolean {
-	return paths.some((path) => file === path || file.startsWith(`${path}/`));
+	return [file, pathNow(file)].some((name) => paths.some((path) => `${name}/`.startsWith(`${path}/`)));
 }
 
 function isFile(path: string): boolean {
@@ -44,17 +46,26 @@ export class ReleasedEdits {
 
 	/** Returns the released and the current text of a file. A missing file is empty. */
 	public versionsOf(file: string): Record<"released" | "current", string> {
-		return { released: textAt(join(this.folder, file)), current: textAt(join(this.workingTree, file)) };
-	}
-
-	/** Returns the released files within `paths` that were modified, moved or deleted. */
-	public editedWithin(paths: ReadonlyArray<string>): Array<string> {
 		// Each release is appended to a list that nearly every spec imports. That weakens no test.
 		const listEntry = new RegExp(`,\\s*"${this.release}"`, "g");
+		const current = textAt(join(this.workingTree, pathNow(file))).replace(listEntry, "");
+		return { released: textAt(join(this.folder, file)), current };
+	}
+
+	/** Returns the released files within `paths` that are missing, or whose text differs in any way. */
+	public changedWithin(paths: ReadonlyArray<string>): Array<string> {
 		return this.files.filter((file) => {
 			if (!isWithin(file, paths)) return false;
 			const { released, current } = this.versionsOf(file);
-			return released !== current.replace(listEntry, "");
+			return released !== current;
+		});
+	}
+
+	/** Like {@link changedWithin}, but without the modules that were only renamed or reworded. */
+	public editedWithin(paths: ReadonlyArray<string>): Array<string> {
+		return this.changedWithin(paths).filter((file) => {
+			const { released, current } = this.versionsOf(file);
+			return !(file.endsWith(".ts") && isSameTestCode(file, released, current));
 		});
 	}
 

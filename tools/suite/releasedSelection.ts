@@ -31,12 +31,12 @@ export const FIXTURES: Readonly<Record<string, ReadonlyArray<string>>> = {
 	"test/engine": [PACKED_KIT],
 	"test/frameworks": [PACKED_KIT],
 	"test/headless": [PACKED_KIT],
-	"test/impatient": [IMPATIENT],
+	"test/docSamples": [IMPATIENT],
 	"test/luau": [LUAU_GAMES],
 	"test/luau/firstExample.spec.luau": [`${INTEGRATION}/games/releasedExamples.long.test.ts`],
 	"test/node/server/released": [OPERATIONS],
 	"test/node/support/luau": [CONSUMER, EXAMPLE, LUAU_GAMES],
-	"test/pitfalls": [EXAMPLE],
+	"test/exampleBugs": [EXAMPLE],
 	"test/tutorials": [LUAU_TUTORIALS, EARLY_CHECK, TRADE_WINDOW, `${INTEGRATION}/games/tutorials.long.test.ts`],
 };
 

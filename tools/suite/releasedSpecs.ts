@@ -7,6 +7,7 @@ import { buildOnce } from "../lib/buildOnce.ts";
 import { compileTestsOf, type Release } from "../lib/releases.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeSpecPlace, sourceOf } from "../lib/testPlace.ts";
+import { addOldNames } from "./moves.ts";
 import { isWithin, ReleasedEdits } from "./releasedEdits.ts";
 import type { ReleasedRun } from "./releasedFailures.ts";
 import { specLimits } from "./specs.ts";
@@ -28,28 +29,34 @@ async function projectOf(release: Release): Promise<string> {
 }
 
 /** Builds a copy of a released project, in which today's build replaces the given folders. */
-async function placeWith(project: string, folders: ReadonlyArray<string>): Promise<string> {
+async function placeWith(project: string, folders: ReadonlyArray<string>, edits: ReleasedEdits): Promise<string> {
 	const copy = `${project}-${folders.join("-")}`;
 	const replaced = ["build/earlier", ...folders.map((folder) => `build/test/${folder}`)];
 	rmSync(copy, { recursive: true, force: true });
 	copyFolder(project, copy, { filter: (source) => !replaced.some((path) => source === join(project, path)) });
 	for (const path of replaced) copyFolder(fromRoot(path), join(copy, path));
+	const modules = edits.files.filter((file) => isWithin(file, folders));
+	addOldNames(join(copy, "build", "test"), modules);
 	const place = join(copy, "test.rbxlx");
 	await buildPlace(join(copy, "test.project.json"), place);
 	return place;
 }
 
-/** Returns the released spec files that are, or import, an edited module of these folders. */
-export function editedSpecs(edits: ReleasedEdits, folders = TEST_CODE): Array<string> {
-	const edited = edits.editedWithin(folders);
+/** Returns the released spec files that are, or import, one of `modules`. */
+function specsUsing(edits: ReleasedEdits, modules: ReadonlyArray<string>): Array<string> {
 	return edits.files
 		.filter((file) => isWithin(file, ["test/specs"]) && file.endsWith(".spec.ts"))
-		.filter((spec) => [...edits.modulesOf(spec)].some((module) => edited.includes(module)));
+		.filter((spec) => [...edits.modulesOf(spec)].some((module) => modules.includes(module)));
+}
+
+/** Returns the released spec files that were edited, or that import an edited helper. */
+export function editedSpecs(edits: ReleasedEdits): Array<string> {
+	return specsUsing(edits, edits.editedWithin(TEST_CODE));
 }
 
 /**
- * Runs a release's specs against today's code: all specs of the edited files, and the short specs of those that
- * an edited emulator could have made pass. Any other file compiles to the code that today's suite runs.
+ * Runs a release's specs against today's code: all specs of the edited files, and the short specs of those with
+ * other names or wording, or a changed emulator. Any other file compiles to the code that today's suite runs.
  */
 export async function runReleasedSpecs(release: Release): Promise<ReleasedRun> {
 	const [project, edits] = await Promise.all([projectOf(release), ReleasedEdits.since(release), makeSpecPlace()]);
@@ -58,14 +65,16 @@ export async function runReleasedSpecs(release: Release): Promise<ReleasedRun> {
 	const run = async (files: Array<string>, folders: Array<string>, leavesOut?: string): Promise<void> => {
 		if (files.length === 0) return;
 		const accepts = (path: string): boolean => files.includes(sourceOf(path));
-		runs.push(await runSpecs({ ...specLimits(), place: await placeWith(project, folders), accepts, leavesOut }));
+		const place = await placeWith(project, folders, edits);
+		runs.push(await runSpecs({ ...specLimits(), place, accepts, leavesOut }));
 	};
 	const ofKit = edited.filter((file) => isWithin(file, KIT_SPECS));
 	const ofLibrary = edited.filter((file) => !ofKit.includes(file));
-	const onEditedKit = editedSpecs(edits, ["kit"]).filter((file) => !edited.includes(file));
-	await run(ofLibrary, ["src", "desk"]);
-	await run(ofKit, ["src", "desk", "kit"]);
-	await run(onEditedKit, ["src", "desk"], "quick");
+	const changed = specsUsing(edits, edits.changedWithin([...TEST_CODE, "kit"]));
+	const unedited = changed.filter((file) => !edited.includes(file));
+	await run(ofLibrary, ["src", "admin"]);
+	await run(ofKit, ["src", "admin", "kit"]);
+	await run(unedited, ["src", "admin"], "quick");
 	return {
 		edited,
 		passed: runs.reduce((sum, { passed }) => sum + passed, 0),

@@ -8,6 +8,7 @@ import type { Release } from "../lib/releases.ts";
 import type { Failure } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
+import { withCurrentLinks } from "./moves.ts";
 import { runNodeTests } from "./nodeTests.ts";
 import { isWithin, ReleasedEdits } from "./releasedEdits.ts";
 import type { ReleasedRun } from "./releasedFailures.ts";
@@ -42,6 +43,8 @@ async function copyWithReleasedTests(edits: ReleasedEdits, folder: string): Prom
 		copyFolder(fromRoot(path), join(folder, path));
 	for (const file of edits.files.filter((each) => isWithin(each, RELEASED_PATHS)))
 		copyFolder(join(edits.folder, file), join(folder, file));
+	for (const file of edits.files.filter((each) => isWithin(each, ["test/node"]) && each.endsWith(".ts")))
+		writeFileSync(join(folder, file), withCurrentLinks(edits.versionsOf(file).released));
 	linkPackages(folder);
 	// Some tests read earlier releases from the history.
 	writeFileSync(join(folder, ".git"), `gitdir: ${await git("rev-parse", "--absolute-git-dir")}`);

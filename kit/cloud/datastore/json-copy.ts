@@ -1,6 +1,6 @@
-import { base64Length } from "../../../desk/encoding/base64";
-import { encodeNumber } from "../../../desk/encoding/encode";
-import { wholeKey } from "../../../desk/encoding/wholeKey";
+import { base64Length } from "../../../admin/encoding/base64";
+import { encodeNumber } from "../../../admin/encoding/encode";
+import { wholeKey } from "../../../admin/encoding/wholeKey";
 import { cannotStore } from "./errors";
 
 /** A value as it is stored: never changed, shared with nobody outside, with its size in bytes of JSON. */

@@ -6,7 +6,7 @@ import { decodeJson, encodeJson } from "../json";
 import { MinuteCounter } from "../minuteCounter";
 import { Server } from "../server";
 import { World } from "../world";
-import { urlDecode } from "../../../desk/encoding/urlEncode";
+import { urlDecode } from "../../../admin/encoding/urlEncode";
 import { WebRequest, WebResponse } from "./web";
 
 /** Where the emulated Open Cloud is. */

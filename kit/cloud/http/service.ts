@@ -6,7 +6,7 @@ import { CallDescriptor, FailureKind } from "../requests";
 import { ServiceServer, ServiceWorld } from "../surroundings";
 import { createSecret, revealSecret } from "./secret";
 import { statusText } from "./statusTexts";
-import { urlEncode } from "../../../desk/encoding/urlEncode";
+import { urlEncode } from "../../../admin/encoding/urlEncode";
 import { Web, WebResponse } from "./web";
 
 /** Requests of one server in a minute (HttpService docs). */

@@ -1,4 +1,4 @@
-export type * from "../../../desk/protocol.js";
+export type * from "../../../admin/protocol.js";
 
 /** How many calls run at a time. More would only wait longer for the rate limit, between their read and their write. */
 export const CALLS_AT_ONCE = 32;
@@ -9,7 +9,7 @@ export interface WorkerStart {
 	readonly secrets: Readonly<Record<string, string>>;
 }
 
-/** A call of the desk: see `desk/protocol.d.ts`. */
+/** A call of the desk: see `admin/protocol.d.ts`. */
 export interface ToWorker {
 	readonly call: number;
 	readonly name: string;

@@ -1,6 +1,6 @@
-import type { Recipient } from "../../../desk/types.js";
+import type { Recipient } from "../../../admin/types.js";
 
-export type * from "../../../desk/types.js";
+export type * from "../../../admin/types.js";
 
 /** Which records a desk works on, and how it reaches them. */
 export interface DeskOptions {

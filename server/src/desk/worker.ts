@@ -92,7 +92,7 @@ async function fetchFor(id: number, head: string, body: string): Promise<void> {
 	};
 	// This ends the thread. Luau would retry an ordinary failure.
 	if (!mayWrite && method !== "GET" && !url.endsWith(":publishMessage"))
-		throw new Error("a read call tried to write without the audit log. Move it to Writes in desk/protocol.d.ts");
+		throw new Error("a read call tried to write without the audit log. Move it to Writes in admin/protocol.d.ts");
 	const isToRecordServer = Object.hasOwn(headers, "Authorization");
 	try {
 		const response = await fetch(url, {

@@ -1,6 +1,6 @@
 import { HttpRequest, HttpResponse, HttpSecret } from "../../platform/platform";
 import { perPlatform } from "../../util/perPlatform";
-import { answerWithin } from "../../util/timeLimit";
+import { answerWithin } from "../../util/threads/timeLimit";
 import { BackendContext } from "../factory";
 import { DEFAULT_SCOPE } from "../limits";
 import { HttpOptions } from "./options";

@@ -3,7 +3,7 @@ import { Platform } from "../../platform/platform";
 import { Result, err, ok } from "../../result";
 import { checkDot } from "../../util/callStyle";
 import { errorText } from "../../util/errorText";
-import { pauseAfter } from "../../util/retry";
+import { pauseAfter } from "../../util/threads/retry";
 import { Waiter } from "../../util/waiter";
 import { Answer, Backend, ReadRecord, RecordVersion, Transform } from "../backend";
 import { BackendContext, BackendFactory } from "../factory";

@@ -33,7 +33,7 @@ export function unstorable(value: unknown): string {
 }
 
 /** Formats a key as a path segment, such as `.name` or `[3]`. */
-export function stepTo(key: defined): string {
+export function pathSegment(key: defined): string {
 	if (typeIs(key, "number")) return `[${key - 1 + FIRST_INDEX}]`;
 	if (!typeIs(key, "string")) return `[${tostring(key)}]`;
 	if (key.match("^[%a_][%w_]*$")[0] !== undefined) return `.${key}`;

@@ -27,7 +27,7 @@ export function isKept({ Name, Value }: StoredMessage): boolean {
 }
 
 /** The result of applying inbox messages to data. */
-export interface Delivered {
+export interface DeliveryResult {
 	readonly data: unknown;
 	/** The messages that were applied. The others stay in the inbox. */
 	readonly taken: ReadonlyArray<StoredMessage>;
@@ -77,7 +77,7 @@ export function withOne(
 }
 
 /** Returns the record with `data`, and with the `taken` messages moved from its inbox to the applied ids. Pure. */
-export function withDelivered(record: StoredRecord, { data, taken }: Delivered): StoredRecord {
+export function withDelivered(record: StoredRecord, { data, taken }: DeliveryResult): StoredRecord {
 	return {
 		...withoutMessages(
 			record,

@@ -2,14 +2,14 @@ import { storedSize } from "../../backend/throughput";
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { err, ok, Result } from "../../result";
-import { hasSucceeded, runFunction } from "../../util/functionRun";
-import { Ran } from "../../util/noYield";
+import { hasSucceeded, runFunction } from "../../editing/functionRun";
+import { CallResult } from "../../util/noYield";
 import { DataGate, GatedData } from "../dataGate";
 import { DeepReadonly } from "../../data/deepReadonly";
 import { Validator } from "../../data/check/storable";
-import { Delivered, isKept } from "./inbox";
-import { detached, writableCopy } from "../../data/copies";
-import { warnOnce } from "../../util/warnings";
+import { DeliveryResult, isKept } from "./inbox";
+import { detachedCopy, writableCopy } from "../../editing/copies";
+import { warnOnce } from "../../util/diagnostics/warnings";
 import { StoredMessage, StoredRecord } from "../types";
 
 /** The size limit for a message's value, in bytes of JSON. */
@@ -24,7 +24,7 @@ const FIELDS = new Set(["Id", "Name", "Value", "Tx"]);
 type Apply = (data: object, message: unknown, recipient?: object) => object;
 
 /** The result of {@link MessageRules.deliver}. */
-export interface Delivery<T extends object> extends Delivered {
+export interface Delivery<T extends object> extends DeliveryResult {
 	readonly data: DeepReadonly<T>;
 	/** The messages that could not be applied. They stay in the inbox, and the next load retries them. */
 	readonly refused: ReadonlyArray<StoredMessage>;
@@ -33,7 +33,7 @@ export interface Delivery<T extends object> extends Delivered {
 /**
  * A record's validated data. `taken` lists inbox messages that were applied because the data was invalid without them.
  */
-export type Opened<T extends object> = GatedData<T> & Pick<Delivered, "taken">;
+export type OpenedData<T extends object> = GatedData<T> & Pick<DeliveryResult, "taken">;
 
 /**
  * Holds a driver's message handlers, and applies inbox messages to data.
@@ -68,7 +68,7 @@ export class MessageRules<T extends object> {
 	/** Validates a message's value, and returns a frozen copy. Errors: `invalid_data`. Does not yield. */
 	public validate(key: string, store: string, value: unknown): Result<unknown> {
 		if (value === undefined) return ok(undefined);
-		const copy = detached(value);
+		const copy = detachedCopy(value);
 		const validated = this.validator.validate(copy, "message");
 		if (validated.ok) return ok(copy);
 		const message = `Baton: a message to "${key}" in store "${store}" was not sent: ${validated.path} ${validated.reason}.`;
@@ -132,7 +132,7 @@ export class MessageRules<T extends object> {
 	 * lets support repair a record with a message. If the data stays invalid, no message counts as applied. Does not
 	 * yield.
 	 */
-	public open(key: string, record: StoredRecord): Result<Opened<T>> {
+	public open(key: string, record: StoredRecord): Result<OpenedData<T>> {
 		const taken = new Array<StoredMessage>();
 		const gated = this.gate.fromRecord(key, record, (refused, validate) => {
 			let data = refused;
@@ -157,7 +157,7 @@ export class MessageRules<T extends object> {
 		value: unknown,
 		validate: (changed: object) => Result<R>,
 		recipient?: object,
-	): Ran<Result<R>> {
+	): CallResult<Result<R>> {
 		// Pass a copy of the value, since the handler may put it into its draft and change it, and may run again.
 		return runFunction(this.platform, { role: "lenient", by: kind, keeps: hasSucceeded }, () =>
 			validate(kind(this.gate.forGame(data), writableCopy(value), recipient)),

@@ -1,14 +1,14 @@
 import { Result } from "../../result";
 import { Admitted, admissionOf, Obstacle, RecordRules } from "../admission";
-import { FoundElsewhere, LegacyKeyInfo } from "../../legacy/importLegacy";
-import { Delivered, withInbox, withOne, withDelivered } from "./inbox";
-import { compareMigrations } from "../../data/migrations";
+import { FoundElsewhere, LegacyKeyInfo } from "../../importers/importLegacy";
+import { DeliveryResult, withInbox, withOne, withDelivered } from "./inbox";
+import { compareMigrations } from "../migrations";
 import { isAmong } from "./messageIds";
 import { Claim } from "../ownership";
 import { shapeOf } from "../shape";
 import { StoredMessage, StoredRecord } from "../types";
-import { KEEPS_OUT_LAPIS } from "../../legacy/fromLapis";
-import { KEEPS_OUT_PROFILE_STORE } from "../../legacy/fromProfileStore";
+import { KEEPS_OUT_LAPIS } from "../../importers/fromLapis";
+import { KEEPS_OUT_PROFILE_STORE } from "../../importers/fromProfileStore";
 import { MESSAGES } from "../../util/timing";
 
 /** A message that is being sent. */
@@ -34,7 +34,7 @@ export interface SendRequest extends RecordRules {
 	/** The size of a message, in bytes of JSON text. Pure. */
 	readonly bytesOf: (message: StoredMessage) => number;
 	/** Returns a record's migrated data with its inbox messages applied. Pure. */
-	readonly deliver: (record: StoredRecord) => Result<Delivered>;
+	readonly deliver: (record: StoredRecord) => Result<DeliveryResult>;
 }
 
 /** The result for one message. `full` means it was not sent, because the inbox is full. */

@@ -1,7 +1,7 @@
 import { StoredTail } from "../../record/tail";
-import { Commit, CommitView } from "../commit";
+import { Commit, CommitView } from "../commits/commit";
 import { SessionContext } from "../context";
-import { WriteSequence } from "../writeSequence";
+import { WriteSequence } from "../writes/writeSequence";
 import { LiveData } from "../liveData";
 import { IDLE, RedoEvent, RedoState, redoTransition } from "./state";
 import { RedoMember, RedoTracker, redoTrackerOf } from "./tracker";

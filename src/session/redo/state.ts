@@ -1,4 +1,4 @@
-import { invariant } from "../../util/invariant";
+import { invariant } from "../../util/diagnostics/invariant";
 
 /** Describes the data that a session has supplied for the redo record during one commit. */
 interface Issued {

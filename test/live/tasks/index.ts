@@ -1,5 +1,5 @@
 import { MemoryStoreService } from "@rbxts/services";
-import { withinSeconds } from "../../../src/util/timeLimit";
+import { withinSeconds } from "../../../src/util/threads/timeLimit";
 import { TaskLibrary } from "../../../src/platform/platform";
 import { CheckStore, STORE_NAME } from "../checkStore";
 import { listStores } from "../guard";

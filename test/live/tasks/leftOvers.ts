@@ -1,5 +1,5 @@
 import { DataStoreService } from "@rbxts/services";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { CheckStore, STORE_NAME } from "../checkStore";
 import { retried } from "./retried";
 

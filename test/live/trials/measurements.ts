@@ -1,5 +1,5 @@
 import { Platform, Store } from "../../../src/platform/platform";
-import { runAll } from "../../../src/util/parallel";
+import { runAll } from "../../../src/util/threads/parallel";
 import { CheckStore, STORE_NAME } from "../checkStore";
 import { Section } from "../report";
 import { Outcome, planTrials, Trial } from "./trial";

@@ -1,5 +1,5 @@
 import { Platform } from "../../../src/platform/platform";
-import { withinSeconds } from "../../../src/util/timeLimit";
+import { withinSeconds } from "../../../src/util/threads/timeLimit";
 import { Section } from "../report";
 
 /** What a trial may take. A closing server has time for one. */

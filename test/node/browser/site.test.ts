@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
+import { MOVED_PAGES } from "../../../docs/.vitepress/moved.ts";
 import { MOVED_ENTRIES } from "../../../docs/.vitepress/movedEntries.ts";
 import { PAGES } from "../../../tools/docs/referenceEntries.ts";
 import { buildSite, serveSite } from "../../../tools/docs/site.ts";
@@ -14,7 +15,7 @@ const FIRST_RESULTS = {
 	"session lock": "how-it-works",
 	"data loss": "outages",
 	outage: "outages",
-	gamepass: "receipts",
+	gamepass: "purchases",
 	"reset data": "support",
 	"wipe player data": "support",
 	"data not saving": "troubleshooting",
@@ -42,7 +43,7 @@ const FIRST_ENTRIES = {
 const REDIRECTS = {
 	"crashes.html#cleanup": "internals/crashes.html#cleanup",
 	"guarantees.html#outages": "outages.html",
-	"internals/recovery.html#wills": "internals/recovery.html#redo-records",
+	"internals/recovery.html#wills": "internals/commit-protocols.html#redo-records",
 	"reference.html#profile-edit-change-path": "reference/profile.html#profile-edit",
 	"reference.html#id-1": "reference/messages.html#id",
 };
@@ -106,6 +107,14 @@ test("released addresses redirect to their new pages", async () => {
 	for (const [from, to] of Object.entries(REDIRECTS)) {
 		await page.goto(site.url + from, { waitUntil: "commit" });
 		await page.waitForURL(site.url + to);
+	}
+});
+
+test("every moved page redirects to a page of the manual, and keeps the anchor", async () => {
+	for (const [from, to] of Object.entries(MOVED_PAGES)) {
+		await page.goto(`${site.url}${from}.html#top`, { waitUntil: "commit" });
+		await page.waitForURL(`${site.url}${to}.html#top`);
+		await page.waitForSelector(".vp-doc h1");
 	}
 });
 

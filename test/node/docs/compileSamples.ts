@@ -53,7 +53,7 @@ export async function checkDocCode(): Promise<void> {
 			["repository", fromRoot()],
 			["src", fromRoot("src")],
 			["kit", fromRoot("kit")],
-			["desk", fromRoot("desk")],
+			["admin", fromRoot("admin")],
 			["node_modules", fromRoot("node_modules")],
 		] as const) {
 			symlinkSync(target, join(folder, name), "junction");

@@ -72,8 +72,8 @@ void test("the versions of the other libraries that the docs name are those that
 	const lapis = devDependencies["@rbxts/lapis"]!;
 	const named = {
 		"README.md": [`ProfileStore ${profileStore} `, `Lapis ${lapis} `],
-		"docs/cost.md": [`(\`@rbxts/profile-store\` ${profileStore})`, `(\`@rbxts/lapis\` ${lapis})`],
-		"docs/moving-over.md": [`ProfileStore ${profileStore} and Lapis ${lapis} `],
+		"docs/benchmarks.md": [`(\`@rbxts/profile-store\` ${profileStore})`, `(\`@rbxts/lapis\` ${lapis})`],
+		"docs/from-profilestore.md": [`ProfileStore ${profileStore} and Lapis ${lapis} `],
 	};
 	for (const [page, texts] of Object.entries(named)) {
 		for (const text of texts) assert.ok(read(page).includes(text), `${page} does not name ${text}`);
@@ -103,13 +103,13 @@ void test("the guides install the tarballs that the release command builds", () 
 	assert.ok(read("README.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("CONTRIBUTING.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("docs/getting-started.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
-	assert.ok(read("docs/outside.md").includes(`build/release/rbxts-baton-server-${version}.tgz`));
+	assert.ok(read("docs/admin-cli.md").includes(`build/release/rbxts-baton-server-${version}.tgz`));
 	assert.ok(read("docs/testing.md").includes(`/build/release/rbxts-baton-kit-${version}.tgz`));
 });
 
 void test("the docs say how many games the specs play", () => {
 	const [, seeds] = /const SEEDS = (\d+);/.exec(read("test/specs/simulation/games.ts"))!;
-	assert.ok(read("docs/internals/cloud.md").includes(`${seeds} fixed seeds`));
+	assert.ok(read("docs/internals/testing.md").includes(`${seeds} fixed seeds`));
 });
 
 void test("the recipes of the docs are those that the specs play", () => {

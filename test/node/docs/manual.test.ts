@@ -13,7 +13,7 @@ import { generateReference } from "../../../tools/docs/reference.ts";
 import { EXAMPLES, PAGES } from "../../../tools/docs/referenceEntries.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
 
-const TO_SHIP = ["getting-started", "editing", "receipts", "trades", "data", "ship"];
+const TO_SHIP = ["getting-started", "editing", "purchases", "trades", "migrations", "ship"];
 
 const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
 const withoutBlocks = (page: string): string => read(page).replace(/^\s*```[^]*?^\s*```/gm, "");
@@ -46,7 +46,7 @@ void test("every link leads to a page, and to a heading of that page", () => {
 	assert.deepEqual(dead, []);
 });
 
-void test("every page of a release, and every section that one links to, still leads somewhere", () => {
+void test("the address of every released page and section still leads somewhere", () => {
 	const dead = read("test/node/docs/releasedAddresses.txt")
 		.match(/\S+/g)!
 		.filter((address) => {
@@ -213,7 +213,7 @@ void test("llms.txt links to plain Markdown below the site's URL", (context) => 
 });
 
 void test("the files and folders that the maintainers' pages name exist", () => {
-	const PATH = /(?<=`)(src|test|tools|kit|desk|server|scenarios|playground)\/[\w./-]+(?=`)/g;
+	const PATH = /(?<=`)(src|test|tools|kit|admin|server|scenarios|playground)\/[\w./-]+(?=`)/g;
 	const named = ["CONTRIBUTING.md", ...pages().filter((page) => !forUsers.includes(page))].flatMap(
 		(page) => read(page).match(PATH) ?? [],
 	);

@@ -18,7 +18,7 @@ const CITATIONS = [
 ];
 const DEFINITION = new RegExp(String.raw`^- \*\*(${NUMBER})\. `, "gm");
 
-const FOLDERS = ["src", "kit/cloud", "kit/chaos", "desk", "models", "test/specs", "test/mutants", "test/simulation"];
+const FOLDERS = ["src", "kit/cloud", "kit/chaos", "admin", "models", "test/specs", "test/mutants", "test/simulation"];
 
 const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
 

@@ -31,7 +31,7 @@ void test("no code contains another, so expectWarning matches only the one that 
 
 void test("no warning bypasses logWarning", () => {
 	const direct = sources.filter((file) => /\.warn\b|[^\w.]warn\(/.test(read(file)));
-	assert.deepEqual(direct.sort(), ["src/platform/roblox.ts", "src/util/warnings.ts"]);
+	assert.deepEqual(direct.sort(), ["src/platform/roblox.ts", "src/util/diagnostics/warnings.ts"]);
 });
 
 void test("the manual has the first sentence of every kick", () => {

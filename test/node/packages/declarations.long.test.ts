@@ -52,7 +52,8 @@ const PACKAGES = [
 		name: "baton-server",
 		tsconfig: "server/tsconfig.types.json",
 		entry: "server/src/desk/index.ts",
-		sources: ["server", "desk"],
+		// Releases up to 0.8.0 have `admin` under another name.
+		sources: ["."],
 		since: 1,
 	},
 ];

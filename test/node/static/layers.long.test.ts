@@ -34,9 +34,11 @@ test("a folder may import those below it", async () => {
 
 test("the drop-in, escrows and the folders beside src/ keep their boundaries", async () => {
 	for (const [file, allowed, refused] of [
-		["src/dropIn/loads.ts", "../frontEnd", "../session/session"],
-		["desk/node/index.ts", "../../src/internal", "../../src/result"],
-		["desk/openCloud.ts", "./encoding/urlEncode", "../kit/cloud/json"],
+		["src/dropIn/loads.ts", "./core", "../session/session"],
+		["src/dropIn/scans/scanner.ts", "../core", "../../session/session"],
+		["src/dropIn/scans/scanner.ts", "../report", "../core/storeAdapter"],
+		["admin/node/index.ts", "../../src/internal", "../../src/result"],
+		["admin/openCloud.ts", "./encoding/urlEncode", "../kit/cloud/json"],
 		["src/escrow/payer.ts", "../dropIn/forEscrows", "../dropIn/profileHost"],
 		["bench/cpu.ts", "../scenarios/cases/host", "../test/specs/game"],
 		["playground/view/show.tsx", "../../scenarios/results/case.ts", "../../tools/scenarios/play.ts"],

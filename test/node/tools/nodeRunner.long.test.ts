@@ -99,7 +99,7 @@ test("words select specs, Node tests and integration tests by their path", () =>
 	assert.deepEqual(filesMatching(["Durability"]), durability);
 	assert.deepEqual(filesMatching([".\\test\\node\\server", "dura"]), durability);
 	assert.deepEqual(filesMatching([fromRoot(durability.node[0]!)]), durability);
-	const { specs, node } = filesMatching(["desk"]);
+	const { specs, node } = filesMatching(["admin"]);
 	assert.ok(specs.length > 0 && node.includes("test/node/integration/admin/desk.long.test.ts"));
 });
 

@@ -14,9 +14,11 @@ const SERVER_TEST = "test/node/server/a.test.ts";
 const SAMPLES_TEST = "test/node/docs/samples.long.test.ts";
 const KIT_TEST = "test/node/integration/kit/packedKit.long.test.ts";
 const SAMPLE = "```luau\nprint(1)\n```\n";
+const SPEC_CODE = `import "../game"; import "../../../src";
+describe("a group", () => it("a title", () => assert(!isLost("coins", 1))));`;
 
 const RELEASED = {
-	[SPEC]: 'import "../game"; import "../../../src";',
+	[SPEC]: SPEC_CODE,
 	"test/specs/b/b.spec.ts": "// b",
 	"test/specs/game.ts": 'import "./builds";',
 	"test/specs/builds.ts": 'const RELEASES = [\n\t"0c1bb75",\n];',
@@ -50,6 +52,29 @@ test("a released test reruns if it, a helper, a fixture or a sample was edited",
 		["docs/page.md", SAMPLES_TEST],
 	] as const)
 		assert.deepEqual(rerunAfter({ [file]: "edited" }), [rerun], file);
+});
+
+test("a spec does not rerun for another title, comment or line break", () => {
+	for (const [from, to] of [
+		['"a group"', '"another group"'],
+		['"a title"', "`a title with ${1} value`"],
+		["describe", "/** A comment. */\n// Another one.\ndescribe"],
+		['"coins", 1', '\n"coins",\n1,\n'],
+	] as const)
+		assert.deepEqual(rerunAfter({ [SPEC]: SPEC_CODE.replace(from, to) }), [], to);
+});
+
+test("a spec reruns for any change to its code, including its imports and expected type errors", () => {
+	for (const [from, to] of [
+		["!isLost", "isLost"],
+		["isLost", "isKept"],
+		['"coins"', '"gems"'],
+		["1", '"1"'],
+		["it(", "itSKIP("],
+		["../game", "../easierGame"],
+		["describe", "// @ts-expect-error\ndescribe"],
+	] as const)
+		assert.deepEqual(rerunAfter({ [SPEC]: SPEC_CODE.replace(from, to) }), [SPEC], to);
 });
 
 test("a deleted test reruns", () => {

@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
-import { RawRecord } from "../../../src/sharing/rawRecord";
+import { RawRecord } from "../../../src/shareWith/rawRecord";
 import { STORE } from "../fleet/games";
 import { Judge } from "../judge/judge";
 import { Findings } from "../common/sideGame";

@@ -1,5 +1,5 @@
 import { Boot } from "../../../bench/peers/openPeer";
-import { Desk } from "../../../desk/desk";
+import { Desk } from "../../../admin/desk";
 import { Fault } from "../../../kit/cloud/faults";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";

@@ -1,5 +1,5 @@
 import { World } from "../../../kit/cloud/world";
-import { SharedRecord } from "../../../src/sharing/format";
+import { SharedRecord } from "../../../src/shareWith/format";
 import { Findings } from "../common/sideGame";
 import { History, MAIL, STORE } from "./games";
 

@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 import { TraceCall } from "../../../kit/cloud/trace";
-import { LINES_MAP } from "../../../src/lockless/turnstile";
+import { LINES_MAP } from "../../../src/lockless/lockQueue";
 
 /** The most seconds that a call takes unless a fault or a queue delays it. */
 const USUAL_SECONDS = { MemoryStore: 0.3, DataStore: 0.7 };

@@ -3,7 +3,7 @@ import { playCrowd } from "../../../bench/load/crowd";
 import { BrownoutCase, CrowdCase } from "../../../bench/load/plan";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { drawWorld } from "../common/platforms";
 import { Findings, SideReport } from "../common/sideGame";
 

@@ -1,4 +1,4 @@
-import { Outcome } from "../../../src/record/shape";
+import { TxOutcome } from "../../../src/record/shape";
 import { StoredPointer, StoredRecord } from "../../../src/record/types";
 import { entryOf, isSettled, Journal } from "../../../src/recovery/journal";
 import { isOutcome } from "../../../src/recovery/markerStore";
@@ -13,15 +13,15 @@ export interface TradeMaker {
 
 /** The journals and markers of a simulated world, as they are stored. */
 export class StoredJournals {
-	private readonly markers = new Map<string, Outcome>();
+	private readonly markers = new Map<string, TxOutcome>();
 	private readonly journals = new Map<string, Journal>();
 	/** The first decision of each transaction, by its id, and of each trade, by its journal's token. */
-	private readonly decided = new Map<string, Outcome>();
+	private readonly decided = new Map<string, TxOutcome>();
 	/** Who made each trade's journal, by its token. */
 	private readonly makers = new Map<string, TradeMaker>();
 
 	/** Call this when a marker changes. Returns the earlier decision that it contradicts, if any. */
-	public pushMarker(id: string, { deleted, packed }: StoredVersion): Outcome | undefined {
+	public pushMarker(id: string, { deleted, packed }: StoredVersion): TxOutcome | undefined {
 		const outcome = deleted ? undefined : packed.value;
 		if (!isOutcome(outcome)) {
 			this.markers.delete(id);
@@ -32,7 +32,7 @@ export class StoredJournals {
 	}
 
 	/** Call this when a journal changes at the world's time `at`. Returns the decision that it contradicts, if any. */
-	public pushJournal(key: string, { deleted, packed, writer }: StoredVersion, at: number): Outcome | undefined {
+	public pushJournal(key: string, { deleted, packed, writer }: StoredVersion, at: number): TxOutcome | undefined {
 		if (deleted) {
 			this.journals.delete(key);
 			return undefined;
@@ -51,12 +51,12 @@ export class StoredJournals {
 	}
 
 	/** The decision that is stored for a transaction. */
-	public marker(id: string): Outcome | undefined {
+	public marker(id: string): TxOutcome | undefined {
 		return this.markers.get(id);
 	}
 
 	/** The first decision of a transaction, whether it is still stored or not. */
-	public decisionOf(id: string): Outcome | undefined {
+	public decisionOf(id: string): TxOutcome | undefined {
 		return this.decided.get(id);
 	}
 
@@ -98,7 +98,7 @@ export class StoredJournals {
 		return journal?.Token === pointer?.Token ? journal : undefined;
 	}
 
-	private decide(id: string, outcome: Outcome): Outcome | undefined {
+	private decide(id: string, outcome: TxOutcome): TxOutcome | undefined {
 		const before = this.decided.get(id);
 		if (before === undefined) this.decided.set(id, outcome);
 		return before !== outcome ? before : undefined;

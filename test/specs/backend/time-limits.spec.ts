@@ -1,5 +1,5 @@
 import { simulate } from "../../../kit/cloud/simulate";
-import { answerWithin, withinSeconds } from "../../../src/util/timeLimit";
+import { answerWithin, withinSeconds } from "../../../src/util/threads/timeLimit";
 import { Waiter } from "../../../src/util/waiter";
 import { same } from "../assertions";
 

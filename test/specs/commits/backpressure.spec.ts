@@ -4,8 +4,8 @@ import { withScanCost } from "../../../bench/scanClock";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Profile, receipts, Result, trade, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
-import { backlogOf } from "../../../src/session/backlog";
-import { paceOf } from "../../../src/session/pace";
+import { backlogOf } from "../../../src/session/commits/backlog";
+import { commitRateOf } from "../../../src/session/commits/commitRate";
 import { expectText, failureOf } from "../assertions";
 import { Coins, Game, playWith, Started } from "../game";
 
@@ -38,7 +38,7 @@ class Square {
 
 	/** Uses up the server's pace for the next 50 s, as a crowd would. */
 	public exceedPace(): void {
-		for (const _ of $range(1, 100)) paceOf(this.lobby.server.platform).count();
+		for (const _ of $range(1, 100)) commitRateOf(this.lobby.server.platform).count();
 	}
 
 	/** Leaves pair 1's trade queued behind that of pair 0, above the pace. */

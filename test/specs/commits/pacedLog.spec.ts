@@ -1,7 +1,7 @@
 import { transaction } from "../../../src";
 import { same } from "../assertions";
 import { Game, playWith, SETTLE_SECONDS } from "../game";
-import { filler } from "../tails/plaza";
+import { filler } from "../wal/plaza";
 
 interface Data {
 	coins: number;

@@ -1,7 +1,7 @@
 import { DataDriver, editing, escrow, httpBackend, receipts, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { simulate } from "../../../kit/cloud/simulate";
 import { hasWarned } from "../../simulation/judge/warnings";
 import { must, same } from "../assertions";

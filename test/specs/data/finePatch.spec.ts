@@ -1,4 +1,4 @@
-import { Patch, patched, patchOf } from "../../../src/data/patch";
+import { Patch, patched, patchOf } from "../../../src/data/diff/patch";
 import { sameData } from "../../../src/util/sameData";
 import { copyThroughJson, encodeJson } from "../../../kit/cloud/json";
 import { SeededRandom } from "../../../kit/cloud/random";

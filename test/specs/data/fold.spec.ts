@@ -1,4 +1,4 @@
-import { draftOf, fold, Sources } from "../../../src/data/fold";
+import { draftOf, fold, Sources } from "../../../src/editing/fold";
 import { Validator } from "../../../src/data/check/storable";
 import { deepClone } from "../../../src/util/deepClone";
 import { sameData } from "../../../src/util/sameData";

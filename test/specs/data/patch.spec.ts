@@ -1,4 +1,4 @@
-import { Patch, patched, patchOf } from "../../../src/data/patch";
+import { Patch, patched, patchOf } from "../../../src/data/diff/patch";
 import { Validator } from "../../../src/data/check/storable";
 import { sameData } from "../../../src/util/sameData";
 import { copyThroughJson } from "../../../kit/cloud/json";

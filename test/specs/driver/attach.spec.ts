@@ -1,5 +1,5 @@
 import { Kernel, plainKernel } from "../../../src/driver/kernel";
-import { JobOptions, Scheduler } from "../../../src/util/scheduler";
+import { JobOptions, Scheduler } from "../../../src/util/threads/scheduler";
 import { Profile } from "../../../src/session/profile";
 import { Result } from "../../../src/result";
 import { expectText, failureOf, thrownBy } from "../assertions";

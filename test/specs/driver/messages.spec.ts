@@ -2,7 +2,7 @@ import { httpBackend } from "../../../src/backend/http/http";
 import { BatonError, ErrorType } from "../../../src/errors";
 import { MemoryDriver } from "../../../src/handoff/memoryDriver";
 import { MessageDriver } from "../../../src/handoff/messageDriver";
-import { Migration } from "../../../src/data/migrations";
+import { Migration } from "../../../src/record/migrations";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { Result } from "../../../src/result";
 import { trade } from "../../../src/transaction/trade";

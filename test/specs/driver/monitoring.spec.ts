@@ -1,6 +1,6 @@
 import { BatonWarning, health, receipts, trade, transaction } from "../../../src";
-import { metricSignalOf } from "../../../src/util/metrics";
-import { warningSignalOf } from "../../../src/util/warnings";
+import { metricSignalOf } from "../../../src/util/diagnostics/metrics";
+import { warningSignalOf } from "../../../src/util/diagnostics/warnings";
 import { Server } from "../../../kit/cloud/server";
 import { expectText, must, near, same } from "../assertions";
 import { play as playDropIn } from "../dropIn/market";

@@ -3,7 +3,7 @@ import { World } from "../../../kit/cloud/world";
 import { leaderboard, trade } from "../../../src";
 import { Platform, Store } from "../../../src/platform/platform";
 import { create } from "../../../src/dropIn/profileStore";
-import { RawRecord } from "../../../src/sharing/rawRecord";
+import { RawRecord } from "../../../src/shareWith/rawRecord";
 import { same } from "../assertions";
 import { Game, GameOptions, STORE } from "../game";
 

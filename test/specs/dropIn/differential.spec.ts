@@ -3,7 +3,7 @@ import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create as createStore } from "../../../src/dropIn/profileStore";
-import { RawRecord } from "../../../src/sharing/rawRecord";
+import { RawRecord } from "../../../src/shareWith/rawRecord";
 import { same } from "../assertions";
 import { boot } from "../host";
 import { canonical, Log, serviceSteps, storeSteps } from "./programs";

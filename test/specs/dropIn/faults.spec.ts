@@ -1,6 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Scanner } from "../../../src/dropIn/scanner";
+import { Scanner } from "../../../src/dropIn/scans/scanner";
 import { StoreProfile } from "../../../src/dropIn/storeTypes";
 import { DataDriver } from "../../../src/driver/dataDriver";
 import { holds, must, same } from "../assertions";

@@ -1,9 +1,9 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { Validator } from "../../../src/data/check/storable";
 import { unescapeOdd } from "../../../src/data/oddValues";
-import { JsonSizes } from "../../../src/dropIn/jsonSizes";
-import { Mirror } from "../../../src/dropIn/mirror";
-import { SizeGuard } from "../../../src/dropIn/sizeGuard";
+import { JsonSizes } from "../../../src/dropIn/scans/jsonSizes";
+import { Mirror } from "../../../src/dropIn/scans/mirror";
+import { SizeGuard } from "../../../src/dropIn/scans/sizeGuard";
 import { Platform } from "../../../src/platform/platform";
 import { must, same } from "../assertions";
 import { canonical } from "./programs";

@@ -4,11 +4,11 @@ import { SeededRandom } from "../../../kit/cloud/random";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Validator } from "../../../src/data/check/storable";
 import { unescapeOdd } from "../../../src/data/oddValues";
-import { LastLook, leastSkimmed } from "../../../src/dropIn/lastLook";
-import { Mirror } from "../../../src/dropIn/mirror";
+import { LastLook, leastSkimmed } from "../../../src/dropIn/scans/lastLook";
+import { Mirror } from "../../../src/dropIn/scans/mirror";
 import { create } from "../../../src/dropIn/profileStore";
-import { Scanner, scannerOf } from "../../../src/dropIn/scanner";
-import { Session } from "../../../src/dropIn/session";
+import { Scanner, scannerOf } from "../../../src/dropIn/scans/scanner";
+import { ScannedSession } from "../../../src/dropIn/scannedSession";
 import { ProfileStoreModule, StoreOfProfiles, StoreProfile } from "../../../src/dropIn/storeTypes";
 import { expectText, must, same } from "../assertions";
 import { canonical } from "./programs";
@@ -43,7 +43,7 @@ interface Scene {
 
 /** Returns the data that the log and saves get for a profile. */
 const committed = (profile: Profile): Data =>
-	unescapeOdd((profile as unknown as { _baton: { session: Session } })._baton.session.core.latest()) as Data;
+	unescapeOdd((profile as unknown as { _baton: { session: ScannedSession } })._baton.session.core.latest()) as Data;
 
 function expectCurrent(...profiles: Array<Profile>): void {
 	for (const profile of profiles) same(canonical(committed(profile)), canonical(profile.Data), profile.Key);
@@ -219,7 +219,7 @@ export = () => {
 				let answer: boolean | undefined;
 				scan(() => {
 					// A trade looks at the tables of every session, which the stand-ins do not have.
-					scanner.sessions = scanner.sessions.filter((session) => session instanceof Session);
+					scanner.sessions = scanner.sessions.filter((session) => session instanceof ScannedSession);
 					pay(ann, bob);
 					[answer] = store.TradeAsync([ann, bob], () => [
 						ann.Data.chest[5].count--,

@@ -1,7 +1,7 @@
 import { Server, ServerOptions } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { create } from "../../../src/dropIn/profileStore";
-import { RawRecord } from "../../../src/sharing/rawRecord";
+import { RawRecord } from "../../../src/shareWith/rawRecord";
 import { ProfileStoreModule, StartSessionParams, StoreOfProfiles, StoreProfile } from "../../../src/dropIn/storeTypes";
 import { Data, template } from "./programs";
 

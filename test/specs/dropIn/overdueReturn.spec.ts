@@ -1,4 +1,4 @@
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { Lobby } from "./lobby";
 import { play } from "./market";
 

@@ -1,5 +1,5 @@
 import { create } from "../../../src/dropIn/profileStore";
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { holds, textOf } from "../assertions";
 import { KEY, play, SETTLE_SECONDS } from "../game";
 

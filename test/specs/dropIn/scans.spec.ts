@@ -6,8 +6,8 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Validator } from "../../../src/data/check/storable";
 import { unescapeOdd } from "../../../src/data/oddValues";
-import { Mirror } from "../../../src/dropIn/mirror";
-import { Scanner } from "../../../src/dropIn/scanner";
+import { Mirror } from "../../../src/dropIn/scans/mirror";
+import { Scanner } from "../../../src/dropIn/scans/scanner";
 import { must, same } from "../assertions";
 import { canonical, ODD } from "./programs";
 

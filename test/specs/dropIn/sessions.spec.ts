@@ -3,7 +3,7 @@ import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { StoreProfile } from "../../../src/dropIn/storeTypes";
 import { DataDriver } from "../../../src/driver/dataDriver";
-import { fromProfileStore } from "../../../src/legacy/fromProfileStore";
+import { fromProfileStore } from "../../../src/importers/fromProfileStore";
 import { expectText, must, same } from "../assertions";
 import { Lobby } from "./lobby";
 import { canonical, Data, ODD, template } from "./programs";

@@ -1,6 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { StoreProfile } from "../../../src";
-import { scannerOf } from "../../../src/dropIn/scanner";
+import { scannerOf } from "../../../src/dropIn/scans/scanner";
 import { must, same } from "../assertions";
 import { Lobby } from "./lobby";
 import { Data } from "./programs";

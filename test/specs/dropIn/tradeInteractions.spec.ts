@@ -5,7 +5,7 @@ import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create } from "../../../src/dropIn/profileStore";
 import { ProfileStoreModule, StoreProfile } from "../../../src/dropIn/storeTypes";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { must, same } from "../assertions";
 import { boot } from "../host";
 import { Lobby } from "./lobby";

@@ -1,8 +1,8 @@
 import { Handoff } from "../../../src/handoff/handoff";
 import { HolderWatch } from "../../../src/handoff/holderWatch";
-import { Death } from "../../../src/handoff/lifeWatch";
+import { CrashProof } from "../../../src/handoff/crashDetector";
 import { withServer } from "../../../kit/cloud/simulate";
-import { Operation } from "../../../src/util/operation";
+import { Operation } from "../../../src/util/threads/operation";
 import { lock } from "../record/records";
 
 const LOCK = lock({ JobId: "gone", Presence: true });
@@ -10,7 +10,7 @@ const TAILS = { V: 1, G: 3, T: {} as never };
 
 /** What is known of the holder, and how often it was asked for its lock. */
 interface Holder {
-	death?: Death;
+	death?: CrashProof;
 	requests: number;
 	waiting: number;
 }

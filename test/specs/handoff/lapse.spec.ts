@@ -1,9 +1,9 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
 import { Handoff } from "../../../src/handoff/handoff";
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { Arrival, Game, playWith, STORE } from "../game";
-import { Plot, Town, withTown } from "../tails/town";
+import { Plot, Town, withTown } from "../wal/town";
 
 const KEY = "Player_1";
 

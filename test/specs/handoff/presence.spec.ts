@@ -1,7 +1,7 @@
 import { MemoryDriver } from "../../../src/handoff/memoryDriver";
 import { Presence, PRESENCE_MAP } from "../../../src/handoff/presence";
-import { TAILS_NAME } from "../../../src/tails/generation";
-import { Scheduler } from "../../../src/util/scheduler";
+import { TAILS_NAME } from "../../../src/wal/generation";
+import { Scheduler } from "../../../src/util/threads/scheduler";
 import { Handoff } from "../../../src/handoff/handoff";
 import { Server } from "../../../kit/cloud/server";
 import { simulate, withServer } from "../../../kit/cloud/simulate";

@@ -1,6 +1,6 @@
 import { PRESENCE_MAP } from "../../../src/handoff/presence";
 import { StoredRecord } from "../../../src/record/types";
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { World } from "../../../kit/cloud/world";
 import { holds, must } from "../assertions";
 import { Coming, KEY, STORE } from "../game";

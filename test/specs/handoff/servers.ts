@@ -1,6 +1,6 @@
 import { DriverOptions } from "../../../src/driver/options";
 import { PRESENCE_MAP } from "../../../src/handoff/presence";
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { RequestMessage, topicOf } from "../../../src/handoff/wire";
 import { Profile } from "../../../src/session/profile";
 import { FaultHandle } from "../../../kit/cloud/faults";

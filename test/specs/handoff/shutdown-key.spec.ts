@@ -1,8 +1,8 @@
 import { PRESENCE_MAP } from "../../../src/handoff/presence";
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { ShutdownOrder } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { Game, KEY, play, SETTLE_SECONDS } from "../game";
 import { Post } from "../message/post";
 import { awaitBeat, withServers } from "./servers";

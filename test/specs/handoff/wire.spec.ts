@@ -1,7 +1,7 @@
 import { topicOf } from "../../../src/handoff/wire";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { Game, KEY, play, STORE } from "../game";
 import { settledPair } from "./servers";
 

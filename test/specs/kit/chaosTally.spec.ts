@@ -1,6 +1,6 @@
 import { BootedGame } from "../../../kit/api/host";
 import { Calm, Chaos } from "../../../kit/chaos/chaos";
-import { Deeds } from "../../../kit/chaos/deeds";
+import { CommitCounter } from "../../../kit/chaos/commitCounter";
 import { Figures } from "../../../kit/chaos/figures";
 import { Boot } from "../../../kit/chaos/gameServers";
 import { playChaos } from "../../../kit/chaos/play";
@@ -191,7 +191,7 @@ export = () => {
 		});
 
 		it("counts a commit or a message once, however often it is stored", () => {
-			const deeds = new Deeds();
+			const deeds = new CommitCounter();
 			for (const _ of [1, 2]) {
 				deeds.hear("Data", "global", "CKTxn_a", { State: "Committed", Token: "a" });
 				deeds.hear("Data", "global", "CKTxn_b", { State: "Aborted", Token: "b" });

@@ -1,4 +1,4 @@
-import { gainsOf, Gifts } from "../../../kit/chaos/gifts";
+import { gainsOf, Transfers } from "../../../kit/chaos/transfers";
 import { History } from "../../../kit/chaos/history";
 import { thrownBy } from "../assertions";
 
@@ -14,7 +14,7 @@ type Step = readonly [before: object, after: object];
 
 /** The gifts of some looks, each of which has a step for each player. */
 function giftsIn(...looks: Array<ReadonlyArray<Step>>): string {
-	const gifts = new Gifts<number>();
+	const gifts = new Transfers<number>();
 	for (const steps of looks)
 		gifts.note(steps.map((step, who) => ({ who, gains: gainsOf(play(step, {}).changes[1]) })));
 	return gifts

@@ -5,7 +5,7 @@ import { Backend } from "../../../src/backend/backend";
 import { BackendFactory } from "../../../src/backend/factory";
 import { memoryBackend } from "../../../src/backend/memory";
 import { leaderboard } from "../../../src/leaderboard/leaderboard";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { trade } from "../../../src/transaction/trade";
 import { must } from "../assertions";
 import { Arena, BANNED, withArena } from "./arena";

@@ -1,7 +1,7 @@
 import { leaderboard } from "../../../src/leaderboard/leaderboard";
 import { eraseUser } from "../../../kit/cloud/erasure";
 import { simulate } from "../../../kit/cloud/simulate";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { failureOf, must, same, thrownBy } from "../assertions";
 import { Arena, SUNDAY, withArena } from "./arena";
 

@@ -1,6 +1,6 @@
 import { memoryBackend } from "../../../src/backend/memory";
 import { leaderboard } from "../../../src/leaderboard/leaderboard";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { failureOf } from "../assertions";
 import { GameOptions } from "../game";
 import { Arena, BANNED, withArena } from "./arena";

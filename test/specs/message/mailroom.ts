@@ -1,4 +1,4 @@
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { transaction } from "../../../src/transaction/transaction";
 import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";

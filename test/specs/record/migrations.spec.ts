@@ -1,4 +1,4 @@
-import { Migration, checkMigrationNames, compareMigrations, runMigrations } from "../../../src/data/migrations";
+import { Migration, checkMigrationNames, compareMigrations, runMigrations } from "../../../src/record/migrations";
 import { expectText } from "../assertions";
 
 const addOne: Migration = { name: "addOne", migrate: (data) => ({ n: (data as { n: number }).n + 1 }) };

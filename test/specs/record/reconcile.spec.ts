@@ -1,4 +1,4 @@
-import { reconcile } from "../../../src/data/migrations";
+import { reconcile } from "../../../src/record/migrations";
 
 export = () => {
 	describe("defaults are reconciled into loaded records", () => {

@@ -1,10 +1,10 @@
 import { partsOf } from "../../../src/driver/dataDriver";
 import { BatonError } from "../../../src/errors";
 import { Obstacle } from "../../../src/record/admission";
-import { Outcome } from "../../../src/record/shape";
+import { TxOutcome } from "../../../src/record/shape";
 import { StoredLock } from "../../../src/record/types";
 import { ConflictResolver } from "../../../src/recovery/conflictResolver";
-import { KeyMemory, Known, Purpose } from "../../../src/recovery/request";
+import { KeyMemory, AttemptFacts, Purpose } from "../../../src/recovery/request";
 import { err, ok } from "../../../src/result";
 import { KEY, play } from "../game";
 
@@ -17,7 +17,7 @@ interface Case {
 	readonly purpose: Purpose;
 	/** What each try meets, before the last one goes through. */
 	readonly tries: ReadonlyArray<Obstacle | "no answer">;
-	readonly marker?: Outcome;
+	readonly marker?: TxOutcome;
 	/** Each pause, then what the last try knew or the error, then the marker. */
 	readonly expected: string;
 }
@@ -91,7 +91,7 @@ export = () => {
 							return undefined;
 						},
 					});
-					const result = resolver.run<Known>((known) => {
+					const result = resolver.run<AttemptFacts>((known) => {
 						const met = left.shift();
 						if (met === "no answer") return err(new BatonError("roblox", met));
 						return ok(met !== undefined ? { obstacle: met } : { through: known });

@@ -2,7 +2,7 @@ import { Evidence } from "../../../src/handoff/evidence";
 import { StoredTail } from "../../../src/record/tail";
 import { StoredLock } from "../../../src/record/types";
 import { nextStep, takeoverOf, TakeoverProgress } from "../../../src/recovery/takeoverPlan";
-import { isBroken } from "../../../src/util/invariant";
+import { isBroken } from "../../../src/util/diagnostics/invariant";
 
 const REFUSED = { refusal: "the check fails" };
 

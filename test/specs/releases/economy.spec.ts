@@ -1,7 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Escrow, Stock } from "../../../src";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { must, same } from "../assertions";
 import { ANN, BOB, CAT, PetShop, playPets } from "../commits/petShop";
 import { SETTLE_SECONDS } from "../game";

@@ -12,7 +12,7 @@ import {
 import { Store } from "../../../src/platform/platform";
 import { StoredRecord } from "../../../src/record/types";
 import { readOptions } from "../../../src/transaction/options";
-import { DEFAULT_RETRY } from "../../../src/util/retry";
+import { DEFAULT_RETRY } from "../../../src/util/threads/retry";
 import { expectText, failureOf, must, thrownBy } from "../assertions";
 import { Game, play, playWith, SETTLE_SECONDS, STORE } from "../game";
 import { Inventory, MixedGame, plus, sameData, withBuilds } from "./mixedGame";

@@ -1,5 +1,5 @@
 import { Stored } from "../../../src";
-import { Generation, TAILS_NAME } from "../../../src/tails/generation";
+import { Generation, TAILS_NAME } from "../../../src/wal/generation";
 import { same } from "../assertions";
 import { FAILOVER_RELEASES } from "./builds";
 import { Build, plus, withBuilds } from "./mixedGame";

@@ -1,7 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Handoff } from "../../../src";
-import { Generation } from "../../../src/tails/generation";
+import { Generation } from "../../../src/wal/generation";
 import { SWEEP } from "../../../src/util/timing";
 import { holds, must, same, textOf } from "../assertions";
 import { Game, KEY, SETTLE_SECONDS, STORE } from "../game";

@@ -2,7 +2,7 @@ import { SeededRandom } from "../../../kit/cloud/random";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Profile } from "../../../src/session/profile";
-import { Generation, TAILS_NAME } from "../../../src/tails/generation";
+import { Generation, TAILS_NAME } from "../../../src/wal/generation";
 import { must, same } from "../assertions";
 import { SETTLE_SECONDS } from "../game";
 import { RECENT_RELEASES } from "./builds";

@@ -1,7 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { fromDataStore2 } from "../../../src";
 import { same, textOf, thrownBy } from "../assertions";
-import { Office } from "../desk/office";
+import { Office } from "../admin/office";
 import { Coins, Game, KEY, play, playWith, STORE, USER } from "../game";
 import { KEY_A, open, reload, theJournal } from "../trade/market";
 

@@ -2,7 +2,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
 import { expectText, failureOf, same } from "../assertions";
-import { Office } from "../desk/office";
+import { Office } from "../admin/office";
 import { Coins, Game, KEY, recordOf, recordWith, SETTLE_SECONDS, STORE, USER } from "../game";
 import { open, reload } from "../trade/market";
 

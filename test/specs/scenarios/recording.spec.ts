@@ -1,5 +1,5 @@
 import { describeCall } from "../../../kit/cloud/trace";
-import { ROSTER_NAME } from "../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../src/wal/roster";
 import { cases } from "../../../scenarios/cases/index";
 import { readMishaps } from "../../../scenarios/cases/mishaps";
 import { Recording, Scenario } from "../../../scenarios/cases/scenario";

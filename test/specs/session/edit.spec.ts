@@ -1,5 +1,5 @@
 import { Draft, editing, EditPath, Profile, receipts, trade, transaction } from "../../../src";
-import { patchOf } from "../../../src/data/patch";
+import { patchOf } from "../../../src/data/diff/patch";
 import { encodeJson } from "../../../kit/cloud/json";
 import { expectText, failureOf, same, textOf, thrownBy } from "../assertions";
 import { listOf } from "../data/shapes";

@@ -3,7 +3,7 @@ import { World } from "../../../kit/cloud/world";
 import { Saves } from "../../../src/dropIn/saves";
 import { checkWrite } from "../../../src/record/checkWrite";
 import { StoredRecord } from "../../../src/record/types";
-import { Worker } from "../../../src/util/worker";
+import { Worker } from "../../../src/util/threads/worker";
 import { Game } from "../game";
 import { lock } from "../record/records";
 import { coreOf } from "./inside";

@@ -1,4 +1,4 @@
-import { Commit } from "../../../src/session/commit";
+import { Commit } from "../../../src/session/commits/commit";
 import { LiveData } from "../../../src/session/liveData";
 import { simulate } from "../../../kit/cloud/simulate";
 import { Coins } from "../game";

@@ -5,7 +5,7 @@ import { DataDriver } from "../../../src/driver/dataDriver";
 import { LostChanges } from "../../../src/errors";
 import { ok, Result } from "../../../src/result";
 import { Profile } from "../../../src/session/profile";
-import { WriteSequence } from "../../../src/session/writeSequence";
+import { WriteSequence } from "../../../src/session/writes/writeSequence";
 import { trade } from "../../../src/transaction/trade";
 import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";

@@ -3,12 +3,12 @@ import { withTail } from "../../../src/record/tail";
 import { StoredMessage, StoredRecord } from "../../../src/record/types";
 import { saving } from "../../../src/record/write";
 import { err, ok } from "../../../src/result";
-import { WriteSequence } from "../../../src/session/writeSequence";
+import { WriteSequence } from "../../../src/session/writes/writeSequence";
 import { Mailbox } from "../../../src/session/mailbox";
-import { Sender, SessionWrite } from "../../../src/session/sender";
+import { Sender, SessionWrite } from "../../../src/session/writes/sender";
 import { OPEN } from "../../../src/session/state";
-import { TailLink } from "../../../src/session/tailLink";
-import { Unsaved } from "../../../src/session/unsaved";
+import { TailLink } from "../../../src/session/writes/tailLink";
+import { TailBuilder } from "../../../src/session/writes/tailBuilder";
 import { Coins, KEY, recordOf, STORE } from "../game";
 
 const LOCK = { JobId: "here", Token: "token", Turn: 1, Seq: 0, Time: 0 };
@@ -56,13 +56,13 @@ export = () => {
 	it("a log entry applies whether or not an unconfirmed save was stored, but not after a later write", () => {
 		const sequence = newSequence();
 		sequence.next({}, { coins: 1 });
-		const tail = new Unsaved(sequence).collect(OPEN, partOf(9));
+		const tail = new TailBuilder(sequence).collect(OPEN, partOf(9));
 		const coins = [0, 1, 2].map((Seq) => (withTail(recordOf(Seq), { ...LOCK, Seq }, tail).Data as Coins).coins);
 		expect(coins.join(" ")).to.equal("9 9 2");
 	});
 
 	it("data counts as logged once its log write is confirmed, unless a save has superseded it", () => {
-		const unsaved = new Unsaved(newSequence());
+		const unsaved = new TailBuilder(newSequence());
 		const part = partOf(1);
 		unsaved.collect(OPEN, part);
 		expect(unsaved.confirmed).to.equal(undefined);

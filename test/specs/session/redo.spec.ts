@@ -1,6 +1,6 @@
 import { LateSession, planRedo } from "../../../src/session/redo/plan";
 import { IDLE, RedoEvent, RedoState, redoTransition } from "../../../src/session/redo/state";
-import { isBroken } from "../../../src/util/invariant";
+import { isBroken } from "../../../src/util/diagnostics/invariant";
 
 const [MARKERS, OTHER_MARKERS] = [{}, {}];
 const FIT: LateSession = { markers: MARKERS, isCommitRedoable: true };

@@ -8,7 +8,7 @@ import { BoundWatch } from "../../../src/message/boundWatch";
 import { StoredMessage } from "../../../src/record/types";
 import { ResolverContext } from "../../../src/recovery/context";
 import { ok } from "../../../src/result";
-import { earlierChangesOf } from "../../../src/session/earlierChanges";
+import { earlierChangesOf } from "../../../src/session/commits/earlierChanges";
 import { same } from "../assertions";
 import { Lobby } from "../dropIn/lobby";
 import { Game, play } from "../game";

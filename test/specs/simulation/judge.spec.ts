@@ -1,10 +1,10 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
-import { patchOf } from "../../../src/data/patch";
+import { patchOf } from "../../../src/data/diff/patch";
 import { FENCED_SEQ } from "../../../src/record/shape";
 import { StoredRecord } from "../../../src/record/types";
 import { ok } from "../../../src/result";
-import { Coverage, GapCause } from "../../../src/tails/coverage";
+import { Coverage, GapCause } from "../../../src/wal/coverage";
 import { Terms } from "../../simulation/judge/edit";
 import { Judge, SESSION } from "../../simulation/judge/judge";
 import { endFaults } from "../../simulation/common/recoveryBound";

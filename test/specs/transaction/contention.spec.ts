@@ -1,7 +1,7 @@
 import { measureCrowd } from "../../../bench/sharedKey";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { LINES_MAP } from "../../../src/lockless/turnstile";
+import { LINES_MAP } from "../../../src/lockless/lockQueue";
 import { must, textOf } from "../assertions";
 import { plus } from "../releases/mixedGame";
 import { Payers } from "./payers";

@@ -3,8 +3,8 @@ import { LocklessHandle } from "../../../src/lockless/locklessHandle";
 import { ok } from "../../../src/result";
 import { LocklessParticipant } from "../../../src/transaction/locklessParticipant";
 import { DecisionRecord, firstProblem, runTwoPhase, TwoPhaseParticipant } from "../../../src/transaction/twoPhase";
-import { isBroken } from "../../../src/util/invariant";
-import { ONE_TRY } from "../../../src/util/retry";
+import { isBroken } from "../../../src/util/diagnostics/invariant";
+import { ONE_TRY } from "../../../src/util/threads/retry";
 import { holds } from "../assertions";
 import { Purse, TWO_LOCKLESS, withParties } from "./parties";
 

@@ -1,4 +1,4 @@
-import { JobOptions, Scheduler } from "../../../src/util/scheduler";
+import { JobOptions, Scheduler } from "../../../src/util/threads/scheduler";
 import { Server } from "../../../kit/cloud/server";
 import { simulate, withServer } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";

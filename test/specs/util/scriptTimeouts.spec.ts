@@ -1,6 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { OpenProfile } from "../../../src/session/openProfile";
-import { withCleanup } from "../../../src/util/scriptTimeouts";
+import { withCleanup } from "../../../src/util/threads/scriptTimeouts";
 import { same } from "../assertions";
 import { Game } from "../game";
 

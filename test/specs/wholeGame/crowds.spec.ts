@@ -4,7 +4,7 @@ import { World } from "../../../kit/cloud/world";
 import { same } from "../assertions";
 import { RecordServer } from "../backend/recordServer";
 import { recordWith, SETTLE_SECONDS, STORE } from "../game";
-import { Plot, Town } from "../tails/town";
+import { Plot, Town } from "../wal/town";
 
 const URL = "https://data.example.com/v1";
 const HTTP = { backend: httpBackend({ url: URL }) };

@@ -1,4 +1,4 @@
-import { TAILS_NAME } from "../../../src/tails/generation";
+import { TAILS_NAME } from "../../../src/wal/generation";
 import { simulate } from "../../../kit/cloud/simulate";
 import { must } from "../assertions";
 import { Realm } from "./realm";

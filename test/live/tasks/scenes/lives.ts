@@ -1,5 +1,5 @@
 import { DataStoreService, RunService } from "@rbxts/services";
-import { ROSTER_NAME } from "../../../../src/tails/roster";
+import { ROSTER_NAME } from "../../../../src/wal/roster";
 import { show } from "../../facts/fact";
 import { Findings, timed } from "../findings";
 import { Scene, setCoins, Stage, valueOf } from "../stage";

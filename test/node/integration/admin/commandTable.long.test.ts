@@ -28,7 +28,7 @@ function errorsAfter(tsconfig: string, file: string, edits: Record<string, strin
 }
 
 test("a Luau handler cannot write in a read call, or return another call's result", () => {
-	const errors = errorsAfter("tsconfig.packages.json", "desk/node/handlers.ts", {
+	const errors = errorsAfter("tsconfig.packages.json", "admin/node/handlers.ts", {
 		"desk.dataAt(": "desk.restore(",
 		"desk.undo(who, id)": "desk.reopen(who)",
 	});

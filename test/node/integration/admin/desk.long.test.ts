@@ -137,7 +137,7 @@ export class Client {
 `;
 
 async function checkBot(env: NodeJS.ProcessEnv): Promise<void> {
-	const page = "docs/outside.md";
+	const page = "docs/admin-cli.md";
 	const [bot] = blocksOf(page, readFileSync(fromRoot(page), "utf8"), "js");
 	const library = join(folder, "node_modules", "discord.js");
 	mkdirSync(library, { recursive: true });

@@ -38,7 +38,7 @@ test("a crash in the pet game costs no more than the README says", async () => {
 
 test("the cost tables in the docs match the benchmark", async () => {
 	for (const [page, what, play] of [
-		["docs/cost.md", "the replay", playReplay],
+		["docs/benchmarks.md", "the replay", playReplay],
 		["docs/internals/benchmarks.md", "the requests and waits", playBench],
 	] as const) {
 		const tables = benchMarkdown(await play(place, { seed: 1, onProgress: () => {}, onLog: () => {} }));

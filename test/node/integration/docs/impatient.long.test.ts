@@ -10,7 +10,7 @@ import { migrationSamples } from "./migrations.ts";
 import { type SpendingExample, spendingExamples } from "./spending.ts";
 import { wholeLuau, wholeTypeScript, withoutCooldown } from "./wholeSamples.ts";
 
-/** The fields of `ServerNames` and `ClickNames` in `test/impatient/src/scene.ts`. */
+/** The fields of `ServerNames` and `ClickNames` in `test/docSamples/src/scene.ts`. */
 const SERVER_NAMES = ["Baton", "playerData", "payment"];
 const CLICK_NAMES = ["player", "userId", "friend", "profile", "owner", "buyer", "seller", "guild", "listing"];
 
@@ -94,7 +94,7 @@ test("every sample that spends, gives or migrates something survives an impatien
 		}
 	}
 	await makeModel(packed.folder);
-	const { game } = await makeGame(packed, ["test", "impatient"], sources);
+	const { game } = await makeGame(packed, ["test", "docSamples"], sources);
 	const { code, output } = await runKit(game, "test", "--strict");
 	if (code !== 0) throw new StepFailure("an example does not survive the impatient player", output);
 });

@@ -10,7 +10,7 @@ export interface MigrationSample {
 	readonly exported: string;
 }
 
-/** Every block with a migration, for `test/impatient/src/fields.spec.ts`. Throws if one cannot be run. */
+/** Every block with a migration, for `test/docSamples/src/fields.spec.ts`. Throws if one cannot be run. */
 export function migrationSamples(language: "ts" | "luau"): Array<MigrationSample> {
 	const blocks = [...pages(), "kit/README.md", "server/README.md"].flatMap((page) => blocksIn(page, language));
 	return blocks

@@ -22,7 +22,7 @@ export interface SpendingExample extends Place {
 	readonly clickFrom?: RegExp;
 	/** What a click calls. */
 	readonly call?: string;
-	/** The block is also a module of its own, which hands these names to a spec of `test/impatient/src`. */
+	/** The block is also a module of its own, which hands these names to a spec of `test/docSamples/src`. */
 	readonly exports?: ReadonlyArray<string>;
 	/** It has no driver of players, so only that spec plays it. */
 	readonly hasNoScene?: true;
@@ -37,7 +37,7 @@ const IMPORTING = "docs/importing.md";
 const STORES = "docs/state-stores.md";
 const GIVE = "give(player, friend, 60)";
 
-/** Each with a driver of players has a scene of the same name in `test/impatient/src/docScenes.ts`. */
+/** Each with a driver of players has a scene of the same name in `test/docSamples/src/docScenes.ts`. */
 const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	readmeCoin: { page: "README.md", has: /function collectCoin/, call: "collectCoin(player)" },
 	startedBonus: { page: GROWING_PAGE, has: /onReady/ },
@@ -49,13 +49,13 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.(update|edit)/s, call: GIVE },
 	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
 	sellAsync: {
-		page: "docs/moving-over.md",
+		page: "docs/from-profilestore.md",
 		has: /function sellPet/,
 		exports: ["store", "sellPet"],
 		hasNoScene: true,
 	},
 	mailAsync: {
-		page: "docs/moving-over.md",
+		page: "docs/from-profilestore.md",
 		has: /function mailPet/,
 		exports: ["store", "mailPet"],
 		hasNoScene: true,
@@ -81,9 +81,9 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	counter: { page: ESCROW, has: /function countDragon/, exports: ["countDragon", "allDragons"], hasNoScene: true },
 	dropInBank: { page: ESCROW, has: /ProfileStore\.New/, exports: ["store", "donate"], hasNoScene: true },
 	fillBank: { page: "docs/lockless.md", has: /Guild_7/, clickFrom: /Guild_7/ },
-	payOnce: { page: "docs/reach.md", has: /payment.send/, clickFrom: /payment.send/ },
-	buyListing: { page: "docs/reach.md", has: /listing/, clickFrom: WHOLE },
-	receipts: { page: "docs/receipts.md", has: /^(?![^]*onGranted)[^]*ProcessReceipt/ },
+	payOnce: { page: "docs/messages.md", has: /payment.send/, clickFrom: /payment.send/ },
+	buyListing: { page: "docs/messages.md", has: /listing/, clickFrom: WHOLE },
+	receipts: { page: "docs/purchases.md", has: /^(?![^]*onGranted)[^]*ProcessReceipt/ },
 	boundReceipts: { page: RECIPES, has: /boundReceipts/ },
 	giftedProduct: { page: RECIPES, has: /function sendGift/, exports: ["playerData", "sendGift"], hasNoScene: true },
 	offlineEarnings: { page: RECIPES, has: /lastSeen/, exports: ["playerData"], hasNoScene: true },
@@ -95,10 +95,10 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	},
 	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["openArena", "refund"], hasNoScene: true },
 	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
-	transfer: { page: "docs/drafts.md", has: /function collect/, exports: ["collect"], hasNoScene: true },
-	sellAll: { page: "docs/drafts.md", has: /function sellAll/, exports: ["sellAll"], hasNoScene: true },
-	helpers: { page: "docs/drafts.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
-	onGranted: { page: "docs/receipts.md", has: /bought product/, exports: ["playerData"], hasNoScene: true },
+	transfer: { page: "docs/edits-in-depth.md", has: /function collect/, exports: ["collect"], hasNoScene: true },
+	sellAll: { page: "docs/edits-in-depth.md", has: /function sellAll/, exports: ["sellAll"], hasNoScene: true },
+	helpers: { page: "docs/edits-in-depth.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
+	onGranted: { page: "docs/purchases.md", has: /bought product/, exports: ["playerData"], hasNoScene: true },
 	guildProduct: {
 		page: RECIPES,
 		has: /function payGuild/,
@@ -112,7 +112,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		hasNoScene: true,
 	},
 	finalEdit: { page: "docs/sessions.md", has: /function collectAtEnd/, exports: ["collectAtEnd"], hasNoScene: true },
-	starterItem: { page: "docs/data.md", has: /isNew/, exports: ["playerData"], hasNoScene: true },
+	starterItem: { page: "docs/migrations.md", has: /isNew/, exports: ["playerData"], hasNoScene: true },
 	weeklyWins: {
 		page: "docs/leaderboards.md",
 		has: /weeklyWins/,
@@ -123,12 +123,17 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	withoutKit: { page: "docs/internals/tools.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
 	sharedRecords: {
-		page: "docs/moving-over.md",
+		page: "docs/from-profilestore.md",
 		has: /StartSessionAsync[^]*shareWith/,
 		exports: ["playerData"],
 		hasNoScene: true,
 	},
-	ownMigrations: { page: "docs/moving-over.md", has: /shareWith[^]*fill/, exports: ["playerData"], hasNoScene: true },
+	ownMigrations: {
+		page: "docs/from-profilestore.md",
+		has: /shareWith[^]*fill/,
+		exports: ["playerData"],
+		hasNoScene: true,
+	},
 	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
 	lyra: {
 		page: "docs/internals/imports.md",
@@ -160,7 +165,7 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/recipes.md", has: /SHARES/ },
 	{ page: "docs/support.md", has: /bannedUntil/ },
 	// Only defines a message, which the admin CLI sends.
-	{ page: "docs/outside.md", has: /"grant"/ },
+	{ page: "docs/admin-cli.md", has: /"grant"/ },
 	// A counter in a form that needs Flamework. A spec of the recipes plays it.
 	{ page: "docs/recipes.md", has: /VisitCounter/ },
 ];

@@ -25,7 +25,7 @@ const MOST_GAMES = 300;
 const SOUND_GAMES = 6;
 
 const sources = PITFALLS.map(({ module }): [string, string] => {
-	const text = readFileSync(fromRoot("test", "pitfalls", "server", `${module}.ts`), "utf8");
+	const text = readFileSync(fromRoot("test", "exampleBugs", "server", `${module}.ts`), "utf8");
 	return [`server/${module}Pitfall.ts`, text];
 });
 const { game, place } = await makeGame(await packedPackages(), ["example"], Object.fromEntries(sources));
@@ -46,7 +46,7 @@ test("the example keeps its rules under chaos", async () => {
 });
 
 for (const { module, seed, breaks } of PITFALLS) {
-	test(`chaos finds the mistake in test/pitfalls/server/${module}.ts`, async () => {
+	test(`chaos finds the mistake in test/exampleBugs/server/${module}.ts`, async () => {
 		const compiled = join(game, "out", "server");
 		const own = readFileSync(join(compiled, `${module}.luau`));
 		copyFileSync(join(compiled, `${module}Pitfall.luau`), join(compiled, `${module}.luau`));

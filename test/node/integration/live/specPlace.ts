@@ -25,7 +25,7 @@ export async function withSpecPlace<T>(
 					Baton: {
 						$className: "Folder",
 						kit: { $path: fromRoot("build", "test", "kit") },
-						desk: { $path: fromRoot("build", "test", "desk") },
+						admin: { $path: fromRoot("build", "test", "admin") },
 						test: {
 							$className: "Folder",
 							specs: {

@@ -1,0 +1,79 @@
+import { BackendFactory, httpBackend, HttpOptions, HttpsService, Platform } from "../src/internal";
+import { Desk } from "./desk";
+import { DeskOptions } from "./deskStore";
+import { OpenCloudPlace, OpenCloudStores, quotaOf, RECORDS_URL } from "./openCloud";
+import { RequestSpacer } from "./requestSpacer";
+import { PATIENT_SECONDS } from "./patientStore";
+import { RateLimitedHttp } from "./rateLimit";
+
+/** The name of the secret that lets a desk use the record server. */
+export const RECORD_SERVER_TOKEN = "RecordServerToken";
+
+/** Open Cloud's limit per experience, for reads and writes separately. */
+const OPEN_CLOUD_PER_MINUTE = 300;
+
+/** The backend does not retry, because its callers do, as with a DataStore. */
+const BACKEND = { recordServer: true, timeoutSeconds: PATIENT_SECONDS, retries: 0 };
+
+/** The options of a desk that do not depend on its backend. */
+export interface DeskNames extends Pick<DeskOptions, "store" | "scope" | "key"> {
+	/** The limit on reads, and on writes, per minute. On a record server, it applies to their sum. */
+	readonly perMinute?: number;
+}
+
+/** A desk, with its overall rate limiter and its last authentication error. */
+export interface OpenDesk {
+	readonly desk: Desk;
+	readonly pace: RequestSpacer;
+	/** Why Roblox has refused the key, if it has. */
+	readonly refusal: () => string | undefined;
+}
+
+function backendOver(http: HttpsService, options: HttpOptions): BackendFactory {
+	const open = httpBackend({ ...BACKEND, ...options });
+	return (context) => open({ ...context, platform: { ...context.platform, http } });
+}
+
+/** What a desk reaches through Open Cloud. */
+interface Cloud extends Required<Pick<DeskOptions, "dataStores" | "publish">>, Pick<OpenDesk, "refusal"> {}
+
+function cloudOf(
+	platform: Platform,
+	place: OpenCloudPlace,
+	pace: RequestSpacer,
+	perMinute = OPEN_CLOUD_PER_MINUTE,
+): Cloud {
+	const stores = new OpenCloudStores(new RateLimitedHttp(platform, pace, perMinute, quotaOf), place);
+	return {
+		dataStores: backendOver(stores, { url: RECORDS_URL }),
+		publish: (topic, text) => stores.publish(topic, text),
+		refusal: () => stores.refusal,
+	};
+}
+
+/** A desk over Roblox's data stores. Does not yield. */
+export function openCloudDesk(platform: Platform, names: DeskNames, place: OpenCloudPlace): OpenDesk {
+	const pace = new RequestSpacer(platform);
+	const cloud = cloudOf(platform, place, pace, names.perMinute);
+	return {
+		desk: new Desk(platform, { ...names, ...cloud, backend: cloud.dataStores }),
+		pace,
+		refusal: cloud.refusal,
+	};
+}
+
+/** A desk over Baton's record server. Game servers are reached through Open Cloud, if `place` is given. Does not yield. */
+export function recordServerDesk(platform: Platform, names: DeskNames, url: string, place?: OpenCloudPlace): OpenDesk {
+	const pace = new RequestSpacer(platform);
+	const cloud = place !== undefined ? cloudOf(platform, place, pace) : undefined;
+	const http = new RateLimitedHttp(platform, pace, names.perMinute ?? math.huge, () => "all");
+	const secretHeader = { name: "Authorization", secret: RECORD_SERVER_TOKEN, prefix: "Bearer " };
+	const purge: DeskOptions["purge"] = (userId) =>
+		http.RequestAsync({
+			Url: `${url.gsub("/records/*$", "")[0]}/users/${userId}`,
+			Method: "DELETE",
+			Headers: { Authorization: http.GetSecret(RECORD_SERVER_TOKEN).AddPrefix(secretHeader.prefix) },
+		});
+	const desk = new Desk(platform, { ...names, ...cloud, backend: backendOver(http, { url, secretHeader }), purge });
+	return { desk, pace, refusal: () => cloud?.refusal() };
+}

@@ -1,0 +1,115 @@
+import { SeededRandom } from "../cloud/random";
+import { Chance, pickOne } from "./chances";
+import { GameSize } from "./gameSize";
+import { ActionRun } from "./actionRun";
+import { Scene } from "./scene";
+import { Seat, User } from "./users";
+
+/** Generates a game's random player actions and server faults. */
+export class RandomPlay {
+	/** Each action's weight in this game. Some are disabled and some dominate, so that games differ. */
+	private readonly likings = new Array<readonly [name: string, weight: number]>();
+	/** The probability that a server fault follows an action or purchase. */
+	private readonly ambushShare: number;
+	/** The probability that several players perform an action at once. */
+	private readonly rushShare: number;
+
+	public constructor(
+		private readonly scene: Scene,
+		private readonly random: SeededRandom,
+		private readonly size: GameSize,
+	) {
+		const names = new Array<string>();
+		for (const [name] of pairs(scene.chaos.actions)) names.push(name);
+		for (const name of names.sort()) {
+			const roll = random.fraction();
+			this.likings.push([name, roll < 0.15 && names.size() > 1 ? 0 : roll < 0.7 ? 1 : random.between(1, 6)]);
+		}
+		this.ambushShare = size.roughness * 0.4;
+		this.rushShare = random.between(0, 0.4);
+	}
+
+	/** Plays the game. Yields for `size.seconds`. */
+	public play(): void {
+		const { world, users, blows } = this.scene;
+		const over = world.now() + this.size.seconds;
+		const pace = this.random.fork("pace");
+		for (const user of users.all) this.go(user, this.random.fork(`first ${user.id}`), `first ${user.id}`);
+		for (let step = 1; world.now() < over; step++) {
+			world.wait(pace.between(0, this.size.pace));
+			// Give each step its own random stream, so that skipping one does not change the others.
+			this.happen(this.random.fork(`step ${step}`), tostring(step));
+		}
+		blows.stop();
+	}
+
+	private happen(random: SeededRandom, id: string): void {
+		const { servers, users, chaos, blows } = this.scene;
+		const { size } = this;
+		if (random.chance(size.roughness * 0.08)) {
+			const struck = servers.any(random);
+			if (struck !== undefined) blows.strike(struck.server, random, id);
+			return;
+		}
+		const user = users.all[random.integer(0, users.all.size() - 1)];
+		const seat = users.whereIs(user);
+		const products = chaos.products ?? [];
+		pickOne(random, [
+			[size.weights.join, () => this.go(user, random, id)],
+			[size.weights.leave, () => seat !== undefined && this.leave(user, id)],
+			[size.weights.act, () => seat !== undefined && this.act(user, seat, random, id)],
+			[products.isEmpty() ? 0 : size.weights.buy, () => seat !== undefined && this.buy(user, seat, random, id)],
+		]);
+	}
+
+	private go(user: User, random: SeededRandom, id: string): void {
+		const place = random.integer(1, this.size.places);
+		const lag = random.chance(0.3) ? random.between(0, 4) : 0;
+		if (this.scene.injections.happens("join", user.name, id)) this.scene.users.join(user, place, lag);
+	}
+
+	private leave(user: User, id: string): void {
+		if (this.scene.injections.happens("leave", user.name, id)) this.scene.users.leave(user);
+	}
+
+	private buy(user: User, seat: Seat, random: SeededRandom, id: string): void {
+		const productId = this.scene.chaos.products![random.integer(0, this.scene.chaos.products!.size() - 1)];
+		if (!this.scene.injections.happens("buy", user.name, id)) return;
+		this.scene.story.tell(`${user.name} buys product ${productId}`);
+		this.scene.users.buy(user, productId);
+		this.maybeAmbush(seat, random, id);
+	}
+
+	/** The user does one of the game's actions. Now and then, others do the same at that moment, or the user does it twice. */
+	private act(user: User, seat: Seat, random: SeededRandom, id: string): void {
+		const { injections, users, world } = this.scene;
+		const act = (name: string): void => {
+			if (!injections.happens(`action ${name}`, user.name, id)) return;
+			this.perform(name, user, seat, random.fork("draws"));
+			const rush = random.fork("rush");
+			for (const other of rush.chance(this.rushShare) ? users.all : []) {
+				if (!rush.chance(0.5) || !injections.happens(`action ${name}`, other.name, `${id} ${other.id}`))
+					continue;
+				// A double click reuses the stream, so that it sends the same arguments.
+				const draws = random.fork(other === user ? "draws" : `draws ${other.id}`);
+				world.after(rush.between(0, 0.5), () => {
+					const there = users.whereIs(other);
+					if (there !== undefined) this.perform(name, other, there, draws);
+				});
+			}
+			this.maybeAmbush(seat, random, id);
+		};
+		const chances = new Array<Chance>();
+		for (const [name, weight] of this.likings) chances.push([weight, () => act(name)]);
+		pickOne(random, chances);
+	}
+
+	private perform(name: string, user: User, { on }: Seat, random: SeededRandom): void {
+		new ActionRun(this.scene, name, user, on, random).start();
+	}
+
+	/** Sometimes injects a server fault within 4 s, to interrupt what the player has just started. */
+	private maybeAmbush({ on }: Seat, random: SeededRandom, id: string): void {
+		if (random.chance(this.ambushShare)) this.scene.blows.strike(on.server, random.fork("ambush"), id, 4);
+	}
+}

@@ -1,0 +1,60 @@
+import { Platform } from "../platform/platform";
+import { isPlayer } from "../platform/user";
+import { gameLine } from "../util/gameLine";
+import { warnOnce } from "../util/diagnostics/warnings";
+
+/** Seconds after a driver's creation at which Studio warns if the game waits for its players but has not attached it. */
+const ATTACH_SECONDS = 20;
+
+/** Warns in Studio of mistakes with a driver that otherwise look as if a profile were still loading. Nothing yields. */
+export class StudioWarnings {
+	public constructor(
+		private readonly platform: Platform,
+		private readonly store: string,
+	) {}
+
+	/** Warns if `isForgotten` returns true once the game has had time to call `attach`. */
+	public expectAttach(isForgotten: () => boolean): void {
+		const { platform, store } = this;
+		if (!platform.isStudio) return;
+		platform.task.delay(ATTACH_SECONDS, () => {
+			if (!isForgotten()) return;
+			warnOnce(
+				platform,
+				"driver_not_attached",
+				`Baton: driver "${store}" has listeners for players' profiles, but has not been attached after ` +
+					`${ATTACH_SECONDS} s, so it loads nobody. Call driver:attach() after connecting them. ` +
+					"Profiles from driver.load are not observed or replicated. For those, remove the listeners, " +
+					"or attach with the option key instead of loading",
+				{ store },
+			);
+		});
+	}
+
+	/** Warns if `method`, which takes a Player, got something else. */
+	public expectPlayer(method: string, given: unknown): void {
+		if (typeIs(given, "number")) this.report(method, `the user id ${given}`, "Pass the Player, or use get(userId)");
+		// Correct games pass on the nil of `GetPlayerFromCharacter`, or the false of a condition.
+		else if (this.platform.isStudio && given !== undefined && given !== false && !isPlayer(given)) {
+			const kind = typeIs(given, "Instance") ? given.ClassName : typeOf(given);
+			this.report(
+				method,
+				`a value of type ${kind}`,
+				"Pass the Player. For a character, use GetPlayerFromCharacter",
+			);
+		}
+	}
+
+	/** Warns if `method`, which takes a user id or a key, got a Player. */
+	public expectId(method: string, given: unknown): void {
+		if (isPlayer(given)) this.report(method, "a Player", "Pass player.UserId, or use profileOf(player)");
+	}
+
+	private report(method: string, given: string, fix: string): void {
+		const { platform, store } = this;
+		if (!platform.isStudio) return;
+		const call = `${method} of driver "${store}" at ${gameLine()}`;
+		const text = `Baton: ${call} got ${given}, so it finds no profile. ${fix}`;
+		warnOnce(platform, "player_or_id", text, { store }, call);
+	}
+}

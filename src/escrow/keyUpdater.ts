@@ -1,0 +1,160 @@
+import { RecordInfo, Transform } from "../backend/backend";
+import { jsonBytes, storedSize } from "../backend/throughput";
+import { BatonError } from "../errors";
+import { Admitted, admissionOf, Obstacle } from "../record/admission";
+import { asTransform } from "../record/shape";
+import { secondsUntilSpare } from "../record/traffic";
+import { StoredRecord } from "../record/types";
+import { ConflictResolver } from "../recovery/conflictResolver";
+import { KeyMemory, AttemptFacts, AttemptResult } from "../recovery/request";
+import { ResolverContext } from "../recovery/context";
+import { ok, Result } from "../result";
+import { invariant } from "../util/diagnostics/invariant";
+import { Operation } from "../util/threads/operation";
+import { loadedKey } from "./escrowErrors";
+import { KeyRequest, KeyUpdate, updateKey, KeyUpdateInput, updateMissingKey } from "./keyUpdate";
+
+/** An `KeyRequest` whose `grantedOn` is updated by each transform run that grants it. */
+export interface TrackedRequest extends KeyRequest {
+	grantedOn?: number;
+}
+
+/** The requests and deletions of one update. */
+export interface Batch<A extends TrackedRequest> extends Pick<KeyUpdateInput<A>, "asks" | "settled" | "archived"> {
+	/** The update cancels after this many write conflicts, since each retry slows the other servers. */
+	readonly maxRuns: number;
+}
+
+/** What a {@link KeyUpdater} needs. Nothing here yields. */
+export interface UpdaterParts<A extends TrackedRequest> {
+	readonly context: ResolverContext<object>;
+	readonly key: string;
+	/** Whether this server loads the key, or has it open. */
+	readonly isLoadedHere: () => boolean;
+	readonly nextBatch: () => Batch<A>;
+	/**
+	 * Called with an update's result. If `isDone` is false, conflicts or the quota cancelled it: ignore its verdicts.
+	 */
+	readonly onAnswer: (batch: Batch<A>, done: KeyUpdate<A>, isDone: boolean) => void;
+	/** Called with the seconds until the key's quota allows the write. */
+	readonly onNoRoom: (seconds: number) => void;
+}
+
+/** Why an update left requests undecided. `isFinal` is true if retrying cannot help. */
+export interface UpdateFailure {
+	readonly cause: BatonError;
+	readonly isFinal: boolean;
+}
+
+interface Run<A extends KeyRequest> {
+	readonly write?: StoredRecord;
+	readonly done?: KeyUpdate<A>;
+	readonly admission?: Admitted | Obstacle;
+	readonly isCancelled?: boolean;
+	/** For a cancelled run, the seconds until the key's quota allows its write. */
+	readonly seconds?: number;
+}
+
+/** Sends this server's updates of one shared key. Resolves locks and pending transactions as a flush does. */
+export class KeyUpdater<A extends TrackedRequest> {
+	private readonly memory: KeyMemory;
+
+	public constructor(private readonly parts: UpdaterParts<A>) {
+		this.memory = new KeyMemory(parts.context);
+	}
+
+	/** Sends the next batch, and returns the failure, if any. Yields. */
+	public run(): UpdateFailure | undefined {
+		const { context, key } = this.parts;
+		let setback = undefined as UpdateFailure | undefined;
+		const resolver: ConflictResolver<object> = new ConflictResolver(context, {
+			key,
+			purpose: "flush",
+			memory: this.memory,
+			token: "",
+			pause: (why, { obstacle, atOnce }) => {
+				if (atOnce) return undefined;
+				const lock = obstacle !== undefined && "lock" in obstacle ? obstacle.lock : undefined;
+				setback =
+					lock !== undefined && lock.Tx !== true
+						? { cause: loadedKey({ store: context.store.name, key }, lock), isFinal: true }
+						: { cause: why, isFinal: why.retryable === false };
+				return why;
+			},
+		});
+		const result = resolver.run((known) => this.attempt(resolver, known));
+		return result.success
+			? undefined
+			: (setback ?? { cause: result.error, isFinal: result.error.retryable !== true });
+	}
+
+	private attempt(resolver: ConflictResolver<object>, known: AttemptFacts): Result<AttemptResult<true>> {
+		const { context, key, nextBatch, onAnswer, onNoRoom, isLoadedHere } = this.parts;
+		const { store } = context;
+		const batch = nextBatch();
+		const knowledge = isLoadedHere() ? { ...known, takeOrphan: undefined } : known;
+		const now = store.now() ?? store.platform.time();
+		let runs = 0;
+		const decide = asTransform(
+			(value, heldTime, keyInfo) => this.decide(value, heldTime, { ...knowledge, keyInfo }, batch, now),
+			undefined,
+			(record) => (store.traits.isDataStore ? jsonBytes(store.platform.http, record) : 0),
+		);
+		const transform: Transform<Run<A>> = (value, info) => {
+			const change = decide(value, info);
+			const { write, done } = change.report;
+			if (write === undefined) return change;
+			const seconds = secondsUntilSpare(write, now);
+			if (seconds > 0 || ++runs > batch.maxRuns) return { report: { done, isCancelled: true, seconds } };
+			for (const ask of done!.granted) ask.grantedOn = math.max(ask.grantedOn ?? 0, done!.found.Seq);
+			return change;
+		};
+		// The operation blocks late runs of the transform. By then, a request may be settled and its answer deleted, so
+		// it would be granted twice.
+		const answer = new Operation(store.platform).run((operation) =>
+			store.update(key, "caller", transform, operation),
+		);
+		if (!answer.success) return answer;
+		const { write, done, admission, isCancelled = false, seconds = 0 } = answer.value.report;
+		if (seconds > 0) onNoRoom(seconds);
+		if (write !== undefined && admission!.keep === undefined) {
+			resolver.reportAdmitted(admission!);
+			this.memory.decisions.seenClean(known.decided ?? []);
+			if (!done!.granted.isEmpty()) context.saved(key, write.Data as object);
+		}
+		if (done !== undefined) onAnswer(batch, done, !isCancelled);
+		const isBlocked = done === undefined || batch.asks.some((ask) => !done.verdicts.has(ask));
+		return ok(admission?.keep !== undefined && isBlocked ? { obstacle: admission } : { through: true });
+	}
+
+	/**
+	 * The update's transform. Answers can be read, fenced and deleted even while the key's data is unavailable. Pure.
+	 */
+	private decide(
+		value: unknown,
+		heldTime: number | undefined,
+		known: AttemptFacts & { readonly keyInfo?: RecordInfo },
+		batch: Batch<A>,
+		now: number,
+	): Run<A> {
+		const { context, key } = this.parts;
+		const { gate, messages, store } = context;
+		const admission = admissionOf(value, heldTime, gate.rules, known);
+		invariant(admission.keep !== "mine" && admission.keep !== "released", "an escrow has no lock");
+		if (admission.keep === "invalid") return { admission, done: updateMissingKey(batch.asks, now) };
+		if (admission.record === undefined) return { admission };
+		const isFree = admission.keep === undefined;
+		const record = isFree
+			? { ...admission.record, Lock: undefined, Meta: { ...admission.record.Meta, ReleasedToken: undefined } }
+			: admission.record;
+		const done = updateKey(record, {
+			...batch,
+			now,
+			open: isFree ? () => messages.dataOf(key, record) : undefined,
+			migrations: gate.migrationNames,
+			isDirty: isFree && (admission.isSettled || admission.took !== undefined),
+			bytesOf: (each) => storedSize(store.platform.http, [each]),
+		});
+		return { write: done.write, done, admission };
+	}
+}

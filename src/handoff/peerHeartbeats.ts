@@ -1,0 +1,40 @@
+import { Platform } from "../platform/platform";
+import { PeerTails } from "../wal/peerTails";
+import { CrashDetector } from "./crashDetector";
+import { Presence, PresenceReading } from "./presence";
+
+/** Reads the heartbeats of other servers, and keeps one `CrashDetector` for each. `Handoff` documents the methods. */
+export class PeerHeartbeats {
+	private readonly watches = new Map<string, CrashDetector>();
+
+	public constructor(
+		private readonly platform: Platform,
+		private readonly jobId: string,
+		private readonly presence: Presence,
+		private readonly peers: PeerTails,
+	) {}
+
+	public isAlive(jobId: string): boolean | undefined {
+		if (jobId === this.jobId) return true;
+		const beat = this.presence.numberOf(jobId);
+		if (beat === "failed") return undefined;
+		return beat !== "none" || this.presence.isLost();
+	}
+
+	public read(jobId: string): PresenceReading {
+		const { presence } = this;
+		const beat = presence.numberOf(jobId);
+		if (beat !== "none") return beat === "failed" ? "unknown" : "alive";
+		return presence.findsItself() && presence.canJudge() ? "stopped" : "untrusted";
+	}
+
+	public watchOf(jobId: string): CrashDetector {
+		const known = this.watches.get(jobId);
+		if (known !== undefined) return known;
+		// Drop idle watches, since a long-running server meets many others.
+		for (const [other, watch] of this.watches) if (!watch.isLooking()) this.watches.delete(other);
+		const watch = new CrashDetector(this.platform, this.presence, this.peers, jobId);
+		this.watches.set(jobId, watch);
+		return watch;
+	}
+}

@@ -1,0 +1,163 @@
+import { BatonError } from "../errors";
+import { err, ok, Result } from "../result";
+import { noYield } from "../util/noYield";
+import { settledValue } from "../editing/promises";
+import { pathSegment } from "../data/check/unstorable";
+
+/** A step that converts old data to a newer format. */
+export interface Migration {
+	/** Identifies the step in each record, so that it runs only once. Never change or reuse a name. */
+	readonly name: string;
+	/**
+	 * Receives a copy of the old data, which it may modify, and returns the complete data in the new format. A field
+	 * that it omits is deleted. Must not yield.
+	 */
+	readonly migrate: (data: unknown) => unknown;
+}
+
+/**
+ * How a record's migrations compare with this server's:
+ *
+ * - `same`: the lists are equal.
+ * - `behind`: the record's list is a prefix of the server's.
+ * - `outdated`: the server's list is a prefix of the record's, so a newer version of the game wrote it.
+ * - `mismatch`: neither is a prefix of the other.
+ */
+export type MigrationState = "same" | "behind" | "outdated" | "mismatch";
+
+/**
+ * The `Meta.KeepsOut` value of a shared record, also stored as its last migration. A driver without `shareWith` would
+ * ignore the other libraries' sessions, so this unknown migration makes it fail with `outdated`.
+ */
+export const SHARED = "CKShareWith";
+
+/** A pseudo-migration that a record lists while it has open escrow requests. See `record/openRequests.ts`. */
+export const OPEN_REQUESTS = "CKEscrow:open";
+
+/** Returns the stored migration names without `OPEN_REQUESTS`. Pure. */
+export function ownMigrations(names: ReadonlyArray<string>): ReadonlyArray<string> {
+	return names.includes(OPEN_REQUESTS) ? names.filter((name) => name !== OPEN_REQUESTS) : names;
+}
+
+/** Compares by names and order. Does not yield. */
+export function compareMigrations(names: ReadonlyArray<string>, mine: ReadonlyArray<string>): MigrationState {
+	const stored = ownMigrations(names);
+	const shared = math.min(stored.size(), mine.size());
+	for (let index = 0; index < shared; index++) {
+		if (stored[index] !== mine[index]) return "mismatch";
+	}
+	if (stored.size() === mine.size()) return "same";
+	return stored.size() < mine.size() ? "behind" : "outdated";
+}
+
+/** Returns an error message if a migration name is empty or repeated. Does not yield. */
+export function checkMigrationNames(names: ReadonlyArray<string>): string | undefined {
+	const seen = new Set<string>();
+	for (const name of names) {
+		if (!typeIs(name, "string") || name === "") return "every migration needs a name that is not empty";
+		if (seen.has(name))
+			return `two migrations are named "${name}"; give each a unique name, since a name runs only once`;
+		seen.add(name);
+	}
+	return undefined;
+}
+
+/** The options of `runMigrations`. */
+export interface MigrationWatch {
+	readonly defaults: object;
+	/** As in `noYield`. */
+	readonly cancel?: (thread: thread) => void;
+	/** Called for each field that the migrations have removed and that `defaults` will fill in again. */
+	readonly onErased: (migration: Migration, path: string) => void;
+}
+
+/**
+ * Runs the migrations that are not in `stored`, in order. Returns `migration_failed` if one throws, yields or returns
+ * nothing. Call it only if {@link compareMigrations} returns `same` or `behind`. Does not yield.
+ */
+export function runMigrations(
+	data: unknown,
+	stored: ReadonlyArray<string>,
+	migrations: ReadonlyArray<Migration>,
+	{ defaults, cancel, onErased }: MigrationWatch = { defaults: {}, onErased: () => {} },
+): Result<unknown> {
+	let current = data;
+	const erased = new Array<{ readonly path: string; readonly by: Migration; readonly outline: unknown }>();
+	for (let index = ownMigrations(stored).size(); index < migrations.size(); index++) {
+		const { name, migrate } = migrations[index];
+		const before = current;
+		const outline = outlineOf(before, defaults);
+		const ran = noYield(() => settledValue(migrate(before)), cancel);
+		if (!ran.ok) {
+			const what = ran.yielded
+				? "yielded, but a migration must not yield. Remove the call that waits"
+				: `threw: ${ran.message}`;
+			return err(new BatonError("migration_failed", `Baton: the migration "${name}" ${what}\n${ran.traceback}`));
+		}
+		if (ran.value === undefined) {
+			return err(
+				new BatonError("migration_failed", `Baton: the migration "${name}" returned nothing; return the data`),
+			);
+		}
+		current = ran.value;
+		for (const path of removedDefaults(current, outline, defaults) ?? [])
+			erased.push({ path, by: migrations[index], outline });
+	}
+	for (const { path, by, outline } of erased)
+		if (removedDefaults(current, outline, defaults)?.includes(path) === true) onErased(by, path);
+	return ok(current);
+}
+
+/** Copies the fields of `value` that `defaults` also has, since a migration may change `value` in place. */
+function outlineOf(value: unknown, defaults: unknown): unknown {
+	if (!isDictionary(value) || !isDictionary(defaults)) return value;
+	const outline = new Map<string, unknown>();
+	for (const [key, fallback] of pairs(defaults)) outline.set(key, outlineOf(value.get(key), fallback));
+	return outline;
+}
+
+function isDictionary(value: unknown): value is Map<string, unknown> {
+	if (!typeIs(value, "table")) return false;
+	// Treat an empty table as a dictionary, so that its defaults are filled in.
+	const [first] = next(value as Map<unknown, unknown>);
+	return first === undefined || typeIs(first, "string");
+}
+
+/**
+ * Fills the missing fields of `value` from `defaults`, recursively. Never changes arrays or replaces an existing field,
+ * even one of another type. Returns `value` itself if nothing is missing. The result shares tables with `defaults`,
+ * which must be frozen. Does not yield.
+ */
+export function reconcile(value: unknown, defaults: unknown): unknown {
+	if (!isDictionary(value) || !isDictionary(defaults)) return value;
+	let filled: Map<string, unknown> | undefined;
+	for (const [key, fallback] of pairs(defaults)) {
+		if (!typeIs(key, "string")) continue;
+		const own = value.get(key);
+		const better = own === undefined ? fallback : reconcile(own, fallback);
+		if (better === own) continue;
+		if (filled === undefined) filled = table.clone(value);
+		filled.set(key, better);
+	}
+	return filled ?? value;
+}
+
+/**
+ * The paths, such as `.weapons.stick`, that `before` has, `value` lacks and {@link reconcile} would fill. Undefined if
+ * there are none. It runs at every update, so it enters only changed tables, and allocates nothing until it finds one.
+ */
+export function removedDefaults(value: unknown, before: unknown, defaults: unknown): Array<string> | undefined {
+	if (!isDictionary(defaults) || !isDictionary(value) || !typeIs(before, "table")) return undefined;
+	let paths: Array<string> | undefined;
+	for (const [key, fallback] of pairs(defaults)) {
+		const own = value.get(key);
+		if (own !== undefined && !typeIs(fallback, "table")) continue;
+		const earlier = (before as Map<string, unknown>).get(key);
+		if (own === earlier) continue;
+		const inner = own === undefined ? [""] : removedDefaults(own, earlier, fallback);
+		if (inner === undefined) continue;
+		paths ??= [];
+		for (const rest of inner) paths.push(pathSegment(key) + rest);
+	}
+	return paths;
+}

@@ -1,0 +1,39 @@
+import { Platform } from "../../platform/platform";
+import { WriteAheadLog } from "../../wal/writeAheadLog";
+import { perPlatform } from "../../util/perPlatform";
+import { SharedCall } from "../../util/threads/sharedCall";
+import { backlogOf } from "./backlog";
+
+/**
+ * Delays sending a message until the server's earlier changes are in the write-ahead log. One of them may have paid for
+ * the message, so a crash could otherwise duplicate an item (rule 9.17).
+ */
+export class EarlierChanges {
+	/** The logs of this server's drivers. */
+	private readonly tails = new Array<WriteAheadLog>();
+	private readonly written: SharedCall<true>;
+
+	public constructor(platform: Platform) {
+		this.written = new SharedCall(platform, () => {
+			if (!this.tails.isEmpty()) backlogOf(platform).awaitEarlier();
+			for (const tails of [...this.tails]) tails.writeAllAhead();
+			return true;
+		});
+	}
+
+	/** Registers a driver's log. Drivers usually share one. */
+	public add(tails: WriteAheadLog): void {
+		if (!this.tails.includes(tails)) this.tails.push(tails);
+	}
+
+	/**
+	 * Yields until the write-ahead log has all changes so far, with the same time limit as a save. Callers resume in
+	 * order.
+	 */
+	public awaitWritten(): void {
+		this.written.ask();
+	}
+}
+
+/** Returns the server's only instance. */
+export const earlierChangesOf = perPlatform((platform) => new EarlierChanges(platform));

@@ -1,0 +1,108 @@
+import { Platform } from "../../platform/platform";
+import { FunctionRun, running } from "../../editing/functionRun";
+import { gameLine } from "../../util/gameLine";
+import { perPlatform } from "../../util/perPlatform";
+import { logWarning, warnOnce } from "../../util/diagnostics/warnings";
+
+/** Studio warns if a single edit without a path takes longer than this many seconds. */
+const SLOW_SECONDS = 0.001;
+/** A server warns if edits take more than this share of `WINDOW_SECONDS`. */
+const MAX_SHARE = 0.02;
+const WINDOW_SECONDS = 30;
+/** This many nested calls of one function cause a warning if they take a frame, or `SLOW_SECONDS` in Studio. */
+const MANY_CALLS = 10;
+const FRAME_SECONDS = 1 / 60;
+
+const CURE =
+	`An edit copies all data; if this one runs often, use profile:increment or profile:set, ` +
+	`or give it a path, such as profile:edit(change, { "pets" })`;
+const NESTED_CURE =
+	"Each nested increment, set, edit or update walks the whole draft. " +
+	"In a loop, write to the draft, add up the amounts, and call each helper once afterwards";
+
+/** The run of a function that has a draft, with the cost of its nested calls. */
+interface TimedRun extends FunctionRun {
+	nested?: { calls: number; seconds: number; endedAt: number; isReported?: true };
+}
+
+/** Returns the advice for an edit that took `seconds` in all. Pure. */
+function cureFor(nested: TimedRun["nested"], seconds: number): string {
+	return nested !== undefined && nested.calls > 1 && nested.seconds > seconds / 2 ? NESTED_CURE : CURE;
+}
+
+/**
+ * Sums up the CPU time of a server's edits, and warns once if it is too high. It never affects an edit. No method
+ * yields.
+ */
+export class EditTime {
+	/** True after the warning. Edits are no longer timed then. */
+	public hasWarned = false;
+	private since = -math.huge;
+	private total = 0;
+	/** The seconds spent in edits, by the source line of their function. */
+	private readonly byLine = new Map<string, { readonly seconds: number; readonly cure: string }>();
+
+	public constructor(private readonly platform: Platform) {}
+
+	/**
+	 * Adds a nested call on the draft of `run`, which began at `began` on the platform's clock. It warns at once, since
+	 * the function may go on until a script timeout.
+	 */
+	public noteNested(run: TimedRun, began: number): void {
+		const { platform } = this;
+		const nested = (run.nested ??= { calls: 0, seconds: 0, endedAt: began });
+		const now = platform.clock();
+		nested.calls += 1;
+		// The calls inside a nested `edit` have already added their time.
+		nested.seconds += now - math.max(began, nested.endedAt);
+		nested.endedAt = now;
+		const limit = platform.isStudio ? SLOW_SECONDS : FRAME_SECONDS;
+		if (nested.isReported || nested.calls < MANY_CALLS || nested.seconds <= limit) return;
+		nested.isReported = true;
+		const line = gameLine(run.by);
+		const text =
+			`Baton: the function at ${line} is slow: its first ${nested.calls} nested calls, such as the one ` +
+			`at ${gameLine()}, took ${"%.1f".format(nested.seconds * 1000)} ms. ${NESTED_CURE}`;
+		warnOnce(platform, "slow_edit", text, {}, `nested calls at ${line}`);
+	}
+
+	/** Adds an edit whose function `change` ran from `began` until `ended`, on the platform's clock. */
+	public note(change: Callback, hasPath: boolean, began: number, ended: number): void {
+		const { platform, byLine } = this;
+		const seconds = ended - began;
+		const nested = running.run ? (running.run as TimedRun).nested : undefined;
+		// This edit has its own warning.
+		if (nested?.isReported) return;
+		if (platform.isStudio && !hasPath && seconds > SLOW_SECONDS) {
+			warnOnce(
+				platform,
+				"slow_edit",
+				`Baton: the edit at ${gameLine(change)} took ${"%.1f".format(seconds * 1000)} ms. ` +
+					cureFor(nested, seconds),
+				{},
+				"slow edit",
+			);
+		}
+		if (began - this.since > WINDOW_SECONDS) {
+			this.since = began;
+			this.total = 0;
+			byLine.clear();
+		}
+		this.total += seconds;
+		// Looking up the source line costs a tenth of a small edit's time, so skip it until edits have used half of the
+		// time that triggers the warning.
+		if (this.total < (MAX_SHARE * WINDOW_SECONDS) / 2) return;
+		const line = gameLine(change);
+		byLine.set(line, { seconds: (byLine.get(line)?.seconds ?? 0) + seconds, cure: cureFor(nested, seconds) });
+		if (this.hasWarned || this.total <= MAX_SHARE * WINDOW_SECONDS) return;
+		this.hasWarned = true;
+		const [worst, { cure }] = [...byLine].reduce((max, each) => (each[1].seconds > max[1].seconds ? each : max));
+		logWarning(
+			platform,
+			"slow_edit",
+			`Baton: edits take over 2 % of this server's time, most of all the one at ${worst}. ${cure}`,
+		);
+	}
+}
+
+export const editTimeOf = perPlatform((platform) => new EditTime(platform));

@@ -1,0 +1,61 @@
+import { withPrefix } from "../../errors";
+import { Platform } from "../../platform/platform";
+import { perPlatform } from "../perPlatform";
+import { Signal } from "../signal";
+import { SEVERITIES, WarningCode } from "./warningCodes";
+
+/**
+ * - `error`: data is lost or at risk, or players cannot play. Send an alert.
+ * - `warning`: the game's code has a bug, or a feature is degraded. Look into it.
+ * - `info`: Baton has handled it.
+ */
+export type WarningSeverity = "info" | "warning" | "error";
+
+/** A warning that Baton has written to the output. */
+export interface BatonWarning {
+	/** Names the kind of warning, and never changes. The page "Warnings" of the manual explains each code. */
+	readonly code: string;
+	readonly severity: WarningSeverity;
+	/** The text in the output. Its wording may change between versions. */
+	readonly message: string;
+	/** The DataStore and the key that the warning concerns, if any. */
+	readonly store?: string;
+	readonly key?: string;
+}
+
+/** What a warning concerns. */
+export type Subject = Pick<BatonWarning, "store" | "key">;
+
+/** Fires for each warning of a server. */
+export const warningSignalOf = perPlatform(({ task }) => new Signal<[warning: BatonWarning]>(task));
+
+const topicsOf = perPlatform(() => new Set<string>());
+
+/** Removes the codes of quoted errors, which strict mode throws, so that a warning has only its own. Pure. */
+function withoutCodes(text: string): string {
+	return text.gsub(" %[[%l_]+%]", (found) => (found.sub(3, -2) in SEVERITIES ? "" : found))[0];
+}
+
+/** Writes a warning to the output, with its code at the end, and reports it to `onWarning`. Does not yield. */
+export function logWarning(platform: Platform, code: WarningCode, text: string, { store, key }: Subject = {}): void {
+	const message = `${withoutCodes(withPrefix(text))} [${code}]`;
+	platform.warn(message);
+	const warning: BatonWarning = table.freeze({ code, severity: SEVERITIES[code], message, store, key });
+	// Deferred, because a listener may call Baton, which can be in the middle of a state change or a transform.
+	platform.task.defer(() => warningSignalOf(platform).fire(warning));
+}
+
+/** As {@link logWarning}, unless this server has warned of `topic` before. Returns whether it has warned now. */
+export function warnOnce(
+	platform: Platform,
+	code: WarningCode,
+	text: string,
+	subject: Subject = {},
+	topic = text,
+): boolean {
+	const topics = topicsOf(platform);
+	if (topics.has(topic)) return false;
+	topics.add(topic);
+	logWarning(platform, code, text, subject);
+	return true;
+}

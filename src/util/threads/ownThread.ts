@@ -1,0 +1,13 @@
+import { Platform } from "../../platform/platform";
+import { BodyResult, unwrapResult, withCleanup } from "./scriptTimeouts";
+import { Waiter } from "../waiter";
+
+/**
+ * Runs `body` in a new thread, so that it finishes even if the game cancels the calling thread. Otherwise a lock or
+ * reservation could leak. Yields. Rethrows errors from `body`.
+ */
+export function inOwnThread<R>(platform: Platform, body: () => R): R {
+	const ended = new Waiter<BodyResult<R>>(platform);
+	platform.task.spawn(() => withCleanup(platform, body, (ending) => ended.resolve(ending)));
+	return unwrapResult(ended.wait()!);
+}

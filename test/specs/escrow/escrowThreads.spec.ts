@@ -1,0 +1,21 @@
+import { escrowThreadsOf } from "../../../src/escrow/escrowThreads";
+import { play } from "../game";
+
+export = () => {
+	it("a shutdown wakes the threads of escrows in the order of their start", () => {
+		play(({ server }) => {
+			const started = new Array<number>(20, 0).map((_, index) => index);
+			const woken = new Array<number>();
+			server.run(() => {
+				for (const index of started) {
+					escrowThreadsOf(server.platform).start(
+						() => server.task.wait(5),
+						() => woken.push(index),
+					);
+				}
+			});
+			server.shutdown();
+			expect(woken.join()).to.equal(started.join());
+		});
+	});
+};

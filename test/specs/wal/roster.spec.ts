@@ -1,0 +1,249 @@
+import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
+import { Generation, TAILS_NAME } from "../../../src/wal/generation";
+import { ROSTER_NAME } from "../../../src/wal/roster";
+import { must } from "../assertions";
+import { Coins, Game, KEY, SETTLE_SECONDS } from "../game";
+import { Release } from "../releases/builds";
+import { Town, withTown } from "./town";
+
+const DAY = 86_400;
+
+const rosterOf = (world: World) => world.dataStores.orderedValues(ROSTER_NAME, "global");
+
+/** The spills of so many closed servers. */
+function addRemovedKeys(world: World, count: number): void {
+	const spills = world.store(TAILS_NAME);
+	for (const index of $range(1, count)) {
+		const key = string.format("%08x-0000", math.floor((index / (count + 1)) * 0xffffffff));
+		spills.set(key, 1);
+		spills.remove(key);
+	}
+}
+
+function crashWithTails(town: Town): void {
+	town.build(5, 0);
+	town.beat();
+	town.server.crash();
+}
+
+const POOR = { driver: { check: (data: unknown) => (data as Coins).coins < 100 } };
+
+/** A server whose player has 5 coins saved, and 900 in the tail. */
+function withRichPlayer(world: World, release?: Release): Game {
+	const host = new Game(world, { release }).attach();
+	const { profile } = host.join();
+	host.set(profile, 5);
+	host.save(profile).unwrap();
+	world.wait(SETTLE_SECONDS);
+	host.set(profile, 900);
+	world.wait(5);
+	return host;
+}
+
+/** Plays five seeds of a game that is too old for lists of spills to help. */
+function inOldGame(body: (world: World) => void): void {
+	for (const seed of $range(1, 5)) {
+		simulate({ seed, profile: "live", switches: { otherPlayers: 30 } }, (world) => {
+			world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
+			body(world);
+		});
+	}
+}
+
+// Rule T5.13.
+export = () => {
+	for (const removed of [600, 100_000]) {
+		it(`one server clears a crashed one within 30 minutes, beside ${removed} removed keys [long]`, () => {
+			withTown(8, (town, world) => {
+				addRemovedKeys(world, removed);
+				new Town(world);
+				world.wait(70);
+				crashWithTails(town);
+				world.wait(1800);
+				expect(`${town.coins()} ${town.lock() ?? town.spill()} ${rosterOf(world).size()}`).to.equal("5 nil 1");
+			});
+		});
+	}
+
+	it("so do servers that live for four minutes each, while no list of keys finds anything [long]", () => {
+		for (const seed of $range(1, 5)) {
+			const clears = (town: Town, world: World) => {
+				world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
+				crashWithTails(town);
+				for (const _ of $range(1, 7)) {
+					const { server } = new Town(world);
+					world.wait(240);
+					server.shutdown();
+				}
+				expect(`${town.coins()} ${town.lock() ?? town.spill()} ${rosterOf(world).size()}`).to.equal("5 nil 0");
+			};
+			withTown(8, clears, { seed });
+		}
+	});
+
+	it("in a fleet of 120, few servers visit a crashed one, and a restart of all takes one list of each kind [long]", () => {
+		withTown(
+			8,
+			(town, world) => {
+				addRemovedKeys(world, 10_000);
+				crashWithTails(town);
+				const since = world.now();
+				for (const _ of $range(1, 120)) new Town(world);
+				world.wait(65);
+				for (const op of ["ListKeysAsync", "GetSortedAsync"])
+					expect(world.trace.count({ op, since })).to.equal(120);
+				world.waitUntil(() => town.spill() === undefined, 1735);
+				expect(town.coins()).to.equal(5);
+				const calls = world.trace.select({ service: "MemoryStore", key: town.server.jobId, since });
+				const visitors = new Set(calls.map(({ server }) => server)).size();
+				must(visitors <= 12, `${visitors} servers have visited it`);
+			},
+			{ switches: { otherPlayers: 120 } },
+		);
+	});
+
+	it("twelve servers without the driver do not hide a crashed one from the one that has it [long]", () => {
+		inOldGame((world) => {
+			for (const _ of $range(1, 12)) new Game(world, { driver: { name: "Other" } }).attach();
+			const keeper = new Game(world).attach();
+			world.wait(70);
+			withRichPlayer(world).server.crash();
+			world.wait(1800);
+			expect(keeper.coins()).to.equal(900);
+		});
+	});
+
+	it("rule T4.4: the one newer server among twelve gets a refused tail, however often its player rejoins [long]", () => {
+		inOldGame((world) => {
+			const [old] = new Array<number>(11, 0).map(() => new Game(world, POOR).attach());
+			new Game(world).attach();
+			world.wait(70);
+			withRichPlayer(world).server.crash();
+			while (old.coins() === 5) {
+				const { player, profile } = old.arrive();
+				must(profile === undefined, "the tail is dropped");
+				old.server.leave(player);
+				world.wait(10);
+			}
+			expect(old.coins()).to.equal(900);
+		});
+	});
+
+	it("rule T4.4: that sweep leaves the lock to a holder that has come back meanwhile [long]", () => {
+		inOldGame((world) => {
+			world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
+			world.faults.add({ service: "MemoryStore", store: "CKRequests", effect: "failBefore" });
+			const old = new Game(world, POOR).attach();
+			const holder = withRichPlayer(world);
+			holder.server.pause();
+			world.wait(15);
+			old.server.leave(old.arrive().player);
+			old.server.crash();
+			const { server } = new Game(world).attach();
+			world.faults.add({ service: "DataStore", op: "GetAsync", key: KEY, server, effect: "delay", seconds: 8 });
+			world.waitUntil(() => world.trace.count({ op: "GetAsync", key: KEY, server }) > 0, 500);
+			holder.server.resume();
+			world.wait(30);
+			expect(holder.holds()).to.equal(true);
+		});
+	});
+
+	it("rule T4.4: refusals do not put off the sweep of the other players [long]", () => {
+		withTown(4, (town, world) => {
+			town.build(900, 0);
+			town.build(50, 0, [town.profiles[3]]);
+			town.beat();
+			town.server.crash();
+			const old = new Game(world, POOR).attach();
+			for (const user of $range(1, 3)) {
+				old.server.leave(old.arrive(user).player);
+				world.wait(300);
+			}
+			expect(old.coins("Player_4")).to.equal(50);
+		});
+	});
+
+	it("rule T4.4: a refused tail waits also if its server had no spill", () => {
+		simulate({}, (world) => {
+			withRichPlayer(world, "70559e7").server.crash();
+			expect(new Game(world, POOR).attach().arrive().cause?.type).to.equal("outdated");
+		});
+	});
+
+	it("a server whose spill never opened is cleared with its tails [long]", () => {
+		inOldGame((world) => {
+			const keeper = new Game(world).attach();
+			world.wait(5);
+			const fault = world.faults.add({ service: "DataStore", store: TAILS_NAME, effect: "failBefore" });
+			withRichPlayer(world).server.crash();
+			fault.remove();
+			world.wait(1800);
+			expect(`${keeper.coins()} ${keeper.lock()} ${rosterOf(world).size()}`).to.equal("900 nil 1");
+		});
+	});
+
+	it("goes by the store's clock, so a server whose own is an hour ahead is cleared in time [long]", () => {
+		inOldGame((world) => {
+			const keeper = new Game(world).attach();
+			const skewed = new Game(world, { server: { skew: 3600 } }).attach();
+			skewed.set(skewed.join().profile, 5);
+			world.wait(10);
+			skewed.server.crash();
+			world.wait(1800);
+			expect(keeper.coins()).to.equal(5);
+		});
+	});
+
+	it("an erasure takes its player's key out of the refusals, too", () => {
+		simulate({}, (world) => {
+			const { server } = withRichPlayer(world);
+			server.crash();
+			const old = new Game(world, POOR).attach();
+			old.server.leave(old.arrive().player);
+			const refusals = () => world.store(TAILS_NAME).get<Generation>(server.jobId)!.W!.size();
+			expect(refusals()).to.equal(1);
+			old.run(() => old.driver.erase(7)).unwrap();
+			expect(refusals()).to.equal(0);
+		});
+	});
+
+	it("a living server stays on it, and is never due", () => {
+		withTown(0, ({ server }, world) => {
+			for (const _ of $range(1, 20)) {
+				world.wait(50);
+				must(rosterOf(world).get(server.jobId)! > world.cloudTime(), "it is due");
+			}
+			server.shutdown();
+			expect(rosterOf(world).size()).to.equal(0);
+		});
+	});
+
+	it("a crashed server of 47c3ce2, which is not on it, is found on a page that is not the last [long]", () => {
+		withTown(0, (_, world) => {
+			const older = new Game(world, { release: "47c3ce2" }).attach();
+			older.set(older.join().profile, 5);
+			world.wait(10);
+			older.server.crash();
+			addRemovedKeys(world, 600);
+			world.wait(15);
+			new Town(world);
+			world.wait(1500);
+			expect(`${older.coins()} ${older.lock()}`).to.equal("5 nil");
+		});
+	});
+
+	it("tails in MemoryStore outlast nine days in which only a place without their driver runs [long]", () => {
+		const lasts = (town: Town, world: World) => {
+			crashWithTails(town);
+			for (const _ of $range(1, 9)) {
+				const { server } = new Town(world, 0, { name: "Other" });
+				world.wait(200);
+				server.shutdown();
+				world.wait(DAY);
+			}
+			expect(new Town(world, 8).wealth()).to.equal("5");
+		};
+		withTown(8, lasts, { maxSeconds: 10 * DAY });
+	});
+};

@@ -1,0 +1,502 @@
+import { Handoff } from "../../../src/handoff/handoff";
+import { PRESENCE_MAP } from "../../../src/handoff/presence";
+import { trade } from "../../../src/transaction/trade";
+import { Generation, TAILS_NAME } from "../../../src/wal/generation";
+import { transaction } from "../../../src/transaction/transaction";
+import { LatencyProfileName } from "../../../kit/cloud/latency";
+import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
+import { Arrival, Coins, Game, KEY, play, playWith, recordOf, SETTLE_SECONDS, STORE, USER } from "../game";
+import { awaitBeat, loseMap, PROFILES, settledPair } from "../handoff/servers";
+import { coreOf } from "../session/inside";
+
+/** Plays `body` with services of either speed. */
+function inBoth(body: (world: World, profile: LatencyProfileName) => void): void {
+	for (const profile of PROFILES) simulate({ seed: 3, profile }, (world) => body(world, profile));
+}
+
+// Tails: what a crash takes from players.
+export = () => {
+	it("rule T4.3: after a crash, players get what they had at the last beat, in 13 s at most, also on a server that has just started", () => {
+		inBoth((world, profile) => {
+			const first = new Game(world).attach();
+			const joined = first.join();
+			first.set(joined.profile, 5);
+			first.save(joined.profile).unwrap();
+			first.set(joined.profile, 9);
+			world.wait(4);
+			first.server.crash();
+			const second = new Game(world).attach();
+			const { profile: back, seconds } = second.arrive();
+			expect(back?.data.coins).to.equal(9);
+			expect(seconds <= (profile === "fast" ? 12 : 13)).to.equal(true);
+			expect(second.coins()).to.equal(9);
+		});
+	});
+
+	it("an error while tails are made leaves them for the next generation", () => {
+		play((first, world) => {
+			const { profile } = first.join();
+			world.wait(SETTLE_SECONDS);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			first.set(profile, 5);
+			// As Luau calls it, with the service first.
+			const http = first.server.platform.http as unknown as { JSONEncode?: () => string };
+			let errors = 0;
+			http.JSONEncode = () => {
+				http.JSONEncode = undefined;
+				errors += 1;
+				error("out of order");
+			};
+			world.wait(7);
+			expect(errors).to.equal(1);
+			first.server.crash();
+			const second = new Game(world).attach();
+			expect(second.arrive().profile?.data.coins).to.equal(5);
+		});
+	});
+
+	it("a patch that cannot be made costs nobody anything: the tail has the whole data", () => {
+		play((first, world) => {
+			const [one, other] = [first.join(1).profile, first.join(2).profile];
+			world.wait(SETTLE_SECONDS);
+			const unsaved = coreOf(one).writes.unsaved as unknown as { patchFor: () => void };
+			let errors = 0;
+			unsaved.patchFor = () => {
+				errors += 1;
+				error("out of order", 0);
+			};
+			for (const coins of [3, 4]) {
+				first.set(one, coins);
+				first.set(other, coins);
+				world.wait(4);
+			}
+			expect(errors > 0).to.equal(true);
+			first.server.crash();
+			const second = new Game(world).attach();
+			expect([1, 2].map((user) => second.coming(user).wait().profile?.data.coins ?? 0).join(" ")).to.equal("4 4");
+		});
+	});
+
+	it("while tails cannot be written for whatever reason, players are saved every minute", () => {
+		play((first, world) => {
+			const { profile } = first.join();
+			world.wait(SETTLE_SECONDS);
+			const http = first.server.platform.http as unknown as { JSONEncode: () => string };
+			http.JSONEncode = () => error("out of order", 0);
+			first.set(profile, 5);
+			world.wait(90);
+			expect(first.coins()).to.equal(5);
+		});
+	});
+
+	it("a list with a number that is not finite, as a record may hold it, takes no tail from anybody", () => {
+		playWith<{ coins: number; scores?: ReadonlyArray<number> }>({}, (first, world) => {
+			world.store(STORE).set(KEY, { ...recordOf(0), Data: { coins: 0, scores: [3, 0 / 0, 5] } });
+			const { profile } = first.join();
+			const { profile: other } = first.join(8);
+			world.wait(SETTLE_SECONDS);
+			first.run(() => profile.update((data) => ({ ...data, scores: [...data.scores!, 7] }))).unwrap();
+			first.run(() => other.update((data) => ({ ...data, coins: 5 }))).unwrap();
+			world.wait(4);
+			first.server.crash();
+			const second = new Game<{ coins: number; scores?: ReadonlyArray<number> }>(world).attach();
+			expect(second.coming(8).wait().profile?.data.coins).to.equal(5);
+			expect(second.coming().wait().profile?.data.scores?.size()).to.equal(4);
+		});
+	});
+
+	it("changes since the last generation are lost, and nothing else", () => {
+		play((first, world) => {
+			const joined = first.join();
+			first.set(joined.profile, 3);
+			world.wait(4);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			first.set(joined.profile, 100);
+			first.server.crash();
+			const second = new Game(world).attach();
+			expect(second.arrive().profile?.data.coins).to.equal(3);
+		});
+	});
+
+	it("rule T2.1: a save landed without an answer before the crash: the older tail does not undo it", () => {
+		play((first, world) => {
+			const joined = first.join();
+			first.set(joined.profile, 3);
+			world.wait(4);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			first.set(joined.profile, 8);
+			first.fault({ effect: "loseAnswer" });
+			first.start(() => joined.profile.save());
+			world.wait(0.4);
+			first.server.crash();
+			const second = new Game(world).attach();
+			expect(second.arrive().profile?.data.coins).to.equal(8);
+		});
+	});
+
+	it("rule T3.1: a gift in two updates right before a crash is neither doubled nor lost [long]", () => {
+		for (let seed = 1; seed <= 40; seed++) {
+			simulate({ seed, profile: seed % 2 === 0 ? "fast" : "live" }, (world) => {
+				const first = new Game(world).attach();
+				const giver = first.join(7).profile;
+				const receiver = first.join(8).profile;
+				first.set(giver, 100).unwrap();
+				first.save(giver).unwrap();
+				world.wait(seed % 7);
+				// One of them is saved at the same time, now before and now after the gift.
+				if (seed % 3 === 0) first.start(() => giver.save());
+				first.run(() => {
+					giver.update((data) => ({ ...data, coins: data.coins - 60 }));
+					receiver.update((data) => ({ ...data, coins: data.coins + 60 }));
+				});
+				if (seed % 3 === 1) first.start(() => receiver.save());
+				if (seed % 3 === 2) first.server.leave(giver.player!);
+				world.wait((seed % 11) * 0.15);
+				first.server.crash();
+				const second = new Game(world).attach();
+				const [one, other] = [second.coming(7), second.coming(8)];
+				const [of7, of8] = [one.wait().profile!.data.coins, other.wait().profile!.data.coins];
+				expect(`${of7} ${of8}`).to.equal(of7 === 100 ? "100 0" : "40 60");
+			});
+		}
+	});
+
+	it("a server that was taken for dead does not say that changes are lost if the next server has them", () => {
+		play((first, world) => {
+			const second = new Game(world).attach();
+			const { profile } = first.join();
+			let changes: string | undefined;
+			profile.onLockLost.connect((why) => (changes = why.changes));
+			world.wait(SETTLE_SECONDS);
+			first.set(profile, 3);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			first.server.pause();
+			expect(second.arrive().profile?.data.coins).to.equal(3);
+			first.server.resume();
+			world.waitUntil(() => changes !== undefined, 500);
+			expect(changes).to.equal("unsure");
+		});
+	});
+
+	it("a save writes no tails where nobody else has changed anything, and does where somebody has", () => {
+		play((first, world) => {
+			const { profile } = first.join();
+			const friend = first.join(8).profile;
+			world.wait(SETTLE_SECONDS);
+			const generations = (body: () => void) => {
+				awaitBeat(first.server);
+				world.wait(0.5);
+				const since = world.now();
+				body();
+				first.save(profile).unwrap();
+				return world.trace.count({ service: "MemoryStore", store: TAILS_NAME, since });
+			};
+			expect(generations(() => first.set(profile, 5))).to.equal(0);
+			expect(first.coins()).to.equal(5);
+			expect(
+				generations(() => {
+					first.set(profile, 6);
+					first.set(friend, 1);
+				}),
+			).to.equal(1);
+			expect(first.coins()).to.equal(6);
+		});
+	});
+
+	it("on a large server, saves that begin within half a second share one generation [long]", () => {
+		play((first, world) => {
+			const profiles = new Array<ReturnType<typeof first.join>["profile"]>();
+			for (const coming of new Array<number>(500, 0).map((_, index) => first.coming(index + 1))) {
+				profiles.push(coming.wait().profile!);
+			}
+			world.wait(SETTLE_SECONDS);
+			awaitBeat(first.server);
+			world.wait(0.7);
+			const since = world.now();
+			for (const profile of profiles.filter((_, index) => index % 25 === 0)) {
+				first.set(profile, 5);
+				first.start(() => profile.save());
+				world.wait(0.04);
+			}
+			world.wait(0.2);
+			const count = world.trace.count({ service: "MemoryStore", store: TAILS_NAME, since });
+			expect(count >= 1 && count <= 3).to.equal(true);
+		});
+	});
+
+	it("rule T1.2: if MemoryStore has lost a server's tails, they never come back without a beat before them", () => {
+		play((first, world) => {
+			const { profile } = first.join();
+			const friend = first.join(8).profile;
+			world.wait(SETTLE_SECONDS);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			const { memory } = world.services.memory;
+			let written = 0;
+			memory.onStored = (map, key) => {
+				if (map !== TAILS_NAME) return;
+				written += 1;
+				expect(memory.read(PRESENCE_MAP, key)).to.be.ok();
+			};
+			loseMap(world);
+			for (let coins = 1; coins <= 3; coins++) {
+				first.set(profile, coins);
+				first.set(friend, coins);
+				first.save(profile).unwrap();
+			}
+			expect(written > 0).to.equal(true);
+		});
+	});
+
+	it("rule T1.2: a late generation does not replace a newer one", () => {
+		play((first, world) => {
+			const { profile } = first.join();
+			world.wait(SETTLE_SECONDS);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			const late = { effect: "duplicate", seconds: 5, count: 1 } as const;
+			world.faults.add({ service: "MemoryStore", store: TAILS_NAME, server: first.server, ...late });
+			for (const coins of [5, 9]) {
+				first.set(profile, coins);
+				awaitBeat(first.server);
+				world.wait(0.5);
+			}
+			world.wait(3);
+			first.server.crash();
+			const second = new Game(world).attach();
+			expect(second.arrive().profile?.data.coins).to.equal(9);
+		});
+	});
+
+	it("rule T4.2: once one player of a crashed server is back, the others wait about a second, on whatever server", () => {
+		play((first, world) => {
+			first.join(7);
+			const { profile } = first.join(8);
+			const [second, third] = settledPair(world);
+			first.set(profile, 4);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			first.server.crash();
+			second.arrive(7);
+			const { profile: back, seconds } = third.arrive(8);
+			expect(back?.data.coins).to.equal(4);
+			expect(seconds < 1.5).to.equal(true);
+		});
+	});
+
+	it("rule T4.5: a living server that finds its tails closed opens them again, and renews its locks at once", () => {
+		play((first, world) => {
+			const second = new Game(world).attach();
+			const { profile } = first.join();
+			world.wait(SETTLE_SECONDS);
+			const before = first.lock()!.Seq;
+			const entryOf = () => second.run(() => tails.read(first.server.jobId)) as Generation;
+			const { tails } = Handoff.shared(second.server.platform, second.server.jobId);
+			second.run(() => tails.close(first.server.jobId, entryOf().G));
+			expect(entryOf().X).to.equal(second.server.jobId.sub(1, 18));
+			first.set(profile, 4);
+			world.wait(5);
+			expect(entryOf().X).to.equal(undefined);
+			expect(first.lock()!.Seq > before).to.equal(true);
+		});
+	});
+
+	it("rule T2.2: the lock's renewal during a stuck trade stores the tail that it ends [long]", () => {
+		play((first, world) => {
+			const [one, other] = [first.join(1).profile, first.join().profile];
+			world.wait(SETTLE_SECONDS);
+			first.set(other, 9);
+			world.wait(4);
+			first.server.partition("MemoryStore");
+			first.fault({ store: "CKTails", effect: "failBefore" });
+			first.fault({ keyPrefix: "CKTxn_", effect: "failBefore" });
+			first.start(() => trade(one, other, () => [{ coins: 1 }, { coins: 8 }]));
+			first.earn(one, 1);
+			world.waitUntil(() => first.lock()!.Presence === false, 60);
+			first.server.crash();
+			expect(new Game(world).attach().joinUntilIn().profile.data.coins).to.equal(9);
+		});
+	});
+
+	it("a takeover whose answer is lost is reported all the same", () => {
+		play((first, world) => {
+			first.join();
+			world.wait(SETTLE_SECONDS);
+			first.server.crash();
+			const second = new Game(world).attach();
+			second.fault({ key: KEY, durableOnly: true, effect: "loseAnswer", count: 1 });
+			second.join();
+			expect(second.warned("took the lock")).to.equal(1);
+		});
+	});
+
+	it("rule T2.3: a transaction that was stored without an answer is not undone by tails that are made meanwhile", () => {
+		play((first, world) => {
+			const { profile } = first.join();
+			world.wait(SETTLE_SECONDS);
+			first.set(profile, 100);
+			first.fault({ op: "UpdateAsync", effect: "loseAnswer" });
+			first.start(() => transaction([profile], (context) => context.set(profile, { coins: 40 })));
+			world.wait(1);
+			awaitBeat(first.server);
+			world.wait(0.5);
+			expect(first.coins()).to.equal(40);
+			first.server.crash();
+			const second = new Game(world).attach();
+			expect(second.arrive().profile?.data.coins).to.equal(40);
+		});
+	});
+
+	it("an idle server writes its primary log once, and then only every hour", () => {
+		play((first, world) => {
+			first.join();
+			world.wait(SETTLE_SECONDS);
+			const since = world.now();
+			world.wait(600);
+			expect(world.trace.count({ service: "MemoryStore", store: TAILS_NAME, since })).to.equal(0);
+		});
+	});
+
+	for (const [title, seconds, isSlow] of [
+		["a lock of a server that crashed minutes ago is taken with its tail", 300, false],
+		["a lock that is old by age is taken with its tail", 900, false],
+		["the same where MemoryStore answers too late for a proof", 900, true],
+	] as const) {
+		it(title, () => {
+			play((first, world) => {
+				const joined = first.join();
+				world.wait(SETTLE_SECONDS);
+				first.set(joined.profile, 7);
+				awaitBeat(first.server);
+				world.wait(1);
+				first.server.crash();
+				world.wait(seconds);
+				const second = new Game(world).attach();
+				world.wait(SETTLE_SECONDS);
+				if (isSlow) world.faults.add({ service: "MemoryStore", effect: "delay", seconds: 0.8 });
+				expect(second.arrive().profile?.data.coins).to.equal(7);
+			});
+		});
+	}
+
+	it("a transaction of many profiles waits once for the tails, and not once for each", () => {
+		play((first, world) => {
+			const profiles = new Array<ReturnType<typeof first.join>["profile"]>();
+			for (let user = 1; user <= 10; user++) profiles.push(first.join(user).profile);
+			const busy = first.join(50).profile;
+			world.wait(SETTLE_SECONDS);
+			world.faults.add({ service: "MemoryStore", effect: "delay", seconds: 0.9 });
+			first.start(() => {
+				for (;;) {
+					busy.update((data) => ({ ...data, coins: data.coins + 1 }));
+					first.server.platform.task.wait(0.1);
+				}
+			});
+			const since = world.now();
+			first
+				.run(() =>
+					transaction(profiles, (context) => {
+						for (const profile of profiles) context.set(profile, { coins: 5 });
+					}),
+				)
+				.unwrap();
+			const took = world.now() - since;
+			expect(took < 4 ? "fast" : `${took}`).to.equal("fast");
+		});
+	});
+
+	describe("rule T4.4: a load that fails only because of the tail goes without it", () => {
+		const isPoor = (value: unknown) => (value as Coins).coins < 100;
+		const migrate = (data: unknown) => (isPoor(data) ? data : error("too rich"));
+		const drivers = { check: { check: isPoor }, migration: { migrations: [{ name: "poor", migrate }] } };
+		for (const [what, driver] of pairs(drivers)) {
+			const comesBack = (saved: number, body: (second: Game, back: Arrival) => void) =>
+				play((first, world) => {
+					const { profile } = first.join();
+					first.set(profile, saved);
+					first.save(profile).unwrap();
+					world.wait(SETTLE_SECONDS);
+					first.set(profile, 900);
+					awaitBeat(first.server);
+					world.wait(1);
+					first.server.crash();
+					const second = new Game(world, { driver }).attach();
+					body(second, second.arrive());
+				});
+
+			it(`the ${what} refuses the tail: after ten minutes the player gets in with what was saved`, () => {
+				comesBack(5, (second, { player, cause }) => {
+					expect(cause?.type).to.equal("outdated");
+					const since = second.world.now();
+					second.server.leave(player);
+					const { profile } = second.joinUntilIn(USER, 610);
+					expect(`${profile.data.coins} ${second.world.now() - since > 595}`).to.equal("5 true");
+					expect(second.warned("[recovery_rejected]")).to.equal(1);
+				});
+			});
+
+			it(`the ${what} refuses the tail: a server that accepts it gets it`, () => {
+				comesBack(5, ({ world }) => expect(new Game(world).attach().join().profile.data.coins).to.equal(900));
+			});
+
+			it(`the ${what} refuses the tail: the next sweep of such a server stores it, before the ten minutes are over`, () => {
+				comesBack(5, (second) => {
+					new Game(second.world).attach();
+					second.world.wait(500);
+					expect(second.coins()).to.equal(900);
+				});
+			});
+
+			it(`the ${what} refuses the saved data, too: the record gets the tail, and waits for a version that takes it`, () => {
+				comesBack(200, (second, { profile }) => {
+					expect(profile).to.equal(undefined);
+					expect(second.coins()).to.equal(900);
+				});
+			});
+		}
+	});
+
+	it("rule T4.4: a check that throws refuses nothing: what was played is there once the check works", () => {
+		play((first, world) => {
+			const { profile } = first.join();
+			world.wait(SETTLE_SECONDS);
+			first.set(profile, 900);
+			awaitBeat(first.server);
+			world.wait(1);
+			first.server.crash();
+			const prices: { max?: number } = {};
+			const check = (value: unknown) => {
+				const { coins } = value as Coins;
+				return coins === 0 || coins <= (prices.max ?? error("the prices are not there yet"));
+			};
+			const second = new Game(world, { driver: { check } }).attach();
+			expect(second.arrive().cause?.type).to.equal("invalid_data");
+			expect(second.coins()).to.equal(900);
+			prices.max = 1000;
+			expect(second.joinUntilIn().profile.data.coins).to.equal(900);
+		});
+	});
+
+	it("a record that was edited after the crash, so that the tail does not fit it any more, can be loaded", () => {
+		playWith<{ coins: number; pets?: { [name: string]: number } }>({}, (first, world) => {
+			const { profile } = first.join();
+			first.run(() => profile.update((data) => ({ ...data, pets: { cat: 1, dog: 2 } })));
+			first.save(profile).unwrap();
+			world.wait(SETTLE_SECONDS);
+			first.run(() => profile.update((data) => ({ ...data, pets: { ...data.pets, cat: 2 } })));
+			awaitBeat(first.server);
+			world.wait(1);
+			first.server.crash();
+			const second = new Game<{ coins: number }>(world).attach();
+			world.store(STORE).set(KEY, { ...second.record()!, Data: { coins: 50 } });
+			const back = second.arrive();
+			expect(back.profile?.data.coins).to.equal(50);
+			expect(second.warned("no longer fit")).to.equal(1);
+		});
+	});
+};
