@@ -31,7 +31,7 @@ import { Guard, PatientStore } from "./patientStore";
 import { Publisher } from "./publisher";
 import { unmovedBackend } from "./unmoved";
 
-/** Which records a desk works on. */
+/** Which records a `Desk` works on. */
 export interface DeskOptions {
 	/** The name of the driver, which is that of its store. */
 	readonly store: string;

@@ -28,7 +28,7 @@ export function waitingUpdates(record: RawRecord): ReadonlyArray<WaitingUpdate> 
 		}));
 }
 
-/** The ids of the desks' messages that a handler has processed. */
+/** Returns the ids of the admin tools' messages that a handler has processed. */
 export function handledIds(record: RawRecord): ReadonlyArray<string> {
 	const waiting = waitingUpdates(record).mapFiltered(({ storedId }) => storedId);
 	return sentIds(record).filter((id) => !waiting.includes(id));

@@ -6,7 +6,7 @@ import { RequestSpacer } from "./requestSpacer";
 import { PATIENT_SECONDS } from "./patientStore";
 import { RateLimitedHttp } from "./rateLimit";
 
-/** The name of the secret that lets a desk use the record server. */
+/** The name of the secret that lets a `Desk` use the record server. */
 export const RECORD_SERVER_TOKEN = "RecordServerToken";
 
 /** Open Cloud's limit per experience, for reads and writes separately. */
@@ -15,13 +15,13 @@ const OPEN_CLOUD_PER_MINUTE = 300;
 /** The backend does not retry, because its callers do, as with a DataStore. */
 const BACKEND = { recordServer: true, timeoutSeconds: PATIENT_SECONDS, retries: 0 };
 
-/** The options of a desk that do not depend on its backend. */
+/** The options of a `Desk` that do not depend on its backend. */
 export interface DeskNames extends Pick<DeskOptions, "store" | "scope" | "key"> {
 	/** The limit on reads, and on writes, per minute. On a record server, it applies to their sum. */
 	readonly perMinute?: number;
 }
 
-/** A desk, with its overall rate limiter and its last authentication error. */
+/** A `Desk`, with its overall rate limiter and its last authentication error. */
 export interface OpenDesk {
 	readonly desk: Desk;
 	readonly pace: RequestSpacer;
@@ -34,7 +34,7 @@ function backendOver(http: HttpsService, options: HttpOptions): BackendFactory {
 	return (context) => open({ ...context, platform: { ...context.platform, http } });
 }
 
-/** What a desk reaches through Open Cloud. */
+/** What a `Desk` reaches through Open Cloud. */
 interface Cloud extends Required<Pick<DeskOptions, "dataStores" | "publish">>, Pick<OpenDesk, "refusal"> {}
 
 function cloudOf(
@@ -51,7 +51,7 @@ function cloudOf(
 	};
 }
 
-/** A desk over Roblox's data stores. Does not yield. */
+/** Opens a `Desk` for Roblox's DataStores. Does not yield. */
 export function openCloudDesk(platform: Platform, names: DeskNames, place: OpenCloudPlace): OpenDesk {
 	const pace = new RequestSpacer(platform);
 	const cloud = cloudOf(platform, place, pace, names.perMinute);
@@ -62,7 +62,7 @@ export function openCloudDesk(platform: Platform, names: DeskNames, place: OpenC
 	};
 }
 
-/** A desk over Baton's record server. Game servers are reached through Open Cloud, if `place` is given. Does not yield. */
+/** Opens a `Desk` for Baton's record server. Game servers are reached through Open Cloud, if `place` is given. Does not yield. */
 export function recordServerDesk(platform: Platform, names: DeskNames, url: string, place?: OpenCloudPlace): OpenDesk {
 	const pace = new RequestSpacer(platform);
 	const cloud = place !== undefined ? cloudOf(platform, place, pace) : undefined;

@@ -53,12 +53,12 @@ export function reopen(desk: DeskStore, key: string, toHandler: boolean): Result
 	const time = desk.learnTime();
 	if (!time.success) return time;
 	const context = desk.context([]);
-	return takeOver(desk, context, key).run<Reopened>((known) => {
+	return takeOver(desk, context, key).run<Reopened>((facts) => {
 		const decide = (value: unknown, heldTime: number | undefined): Decision => {
 			const record = recordIn(value);
 			// Another session has already finished the commit, and must keep its lock.
 			if (record?.Meta.Turn !== first.Meta.Turn || !isUnresolved(record)) return {};
-			const entry = admissionOf(value, heldTime, context.gate.rules, { ...known, anyFormat: true });
+			const entry = admissionOf(value, heldTime, context.gate.rules, { ...facts, anyFormat: true });
 			if (entry.keep === "mine" || entry.keep === "released") error("Baton: the desk has no lock");
 			if (entry.keep !== undefined) return { obstacle: entry };
 			return {

@@ -14,7 +14,7 @@ function fieldsOf(value: unknown): Fields {
 	return typeIs(value, "table") ? value : {};
 }
 
-/** Whether a value that the desk has read is, or was, an unmoved record. Pure. */
+/** Returns true if a value that the admin tools have read is, or was, an unmoved record. Pure. */
 export function isUnmoved(value: unknown): boolean {
 	const { Meta } = fieldsOf(value);
 	return typeIs(Meta, "table") && Meta.IsUnmoved === true;

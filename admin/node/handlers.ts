@@ -8,7 +8,7 @@ interface Context {
 	readonly onProgress: (done: number, all: number) => void;
 }
 
-/** Only the calls in `Writes`, which Node audits, get a desk that can write. */
+/** Only the calls in `Writes`, which Node audits, get a `Desk` that can write. */
 type Handlers = {
 	readonly [Name in keyof Calls]: (
 		desk: Name extends keyof Writes ? Desk : ReadOnlyDesk,
@@ -17,7 +17,7 @@ type Handlers = {
 	) => Result<ResultOf<Name>>;
 };
 
-/** Limits the desk to `perMinute` requests while `call` runs. */
+/** Limits the `Desk` to `perMinute` requests while `call` runs. */
 function paced<T>(pace: RequestSpacer, perMinute: number | undefined, call: () => T): T {
 	pace.perMinute = perMinute ?? math.huge;
 	const result = call();

@@ -16,7 +16,7 @@ export interface Host {
 
 /** The header of an event from Node. Its body is read with `hostPiece`. */
 export interface HostEvent {
-	/** The id of a new call of the desk. */
+	/** The id of a new call of the `Desk`. */
 	readonly call?: number;
 	/** The id of a request that has finished. */
 	readonly fetched?: number;

@@ -11,7 +11,7 @@ import { Threads } from "./threads";
 /** Set by the Node side. */
 declare const __DESK_HOST: Host;
 
-/** One call of the desk. Its body is the JSON of its arguments. */
+/** One call of the `Desk`. Its body is the JSON of its arguments. */
 interface Call extends HostEvent {
 	readonly name: keyof Calls | "open" | "close";
 }

@@ -23,7 +23,7 @@ export function closingAt({ trace }: World, { name }: Server): number | undefine
 	return trace.events.find(({ server, text }) => server === name && text.sub(1, 8) === "shutdown")?.at;
 }
 
-export function figuresOf({ world, chaos, users, performed, watch }: Scene, deeds: CommitCounter): Figures {
+export function figuresOf({ world, chaos, users, performed, watch }: Scene, counter: CommitCounter): Figures {
 	const actions = new Array<Figures["actions"][number]>();
 	for (const [name] of pairs(chaos.actions)) actions.push({ name, count: performed.get(name) ?? 0 });
 	const kicked = users.visits.filter(({ seat: { on, player, leftAt = math.huge } }) => {
@@ -32,9 +32,9 @@ export function figuresOf({ world, chaos, users, performed, watch }: Scene, deed
 	});
 	return {
 		actions,
-		trades: deeds.trades(),
+		trades: counter.trades(),
 		purchases: users.orders.filter(({ isGranted }) => isGranted).size(),
-		messages: deeds.messages(),
+		messages: counter.messages(),
 		kicks: kicked.size(),
 		untried: (["slowCalls", "exploiters"] as const).filter((option) => !chaos[option]),
 		felt: watch?.felt(),

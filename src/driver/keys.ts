@@ -122,9 +122,9 @@ export class Keys {
 			player ??
 			this.players?.GetPlayers().find((each) => each.UserId === userId) ??
 			(setmetatable({ UserId: userId }, ABSENT) as Player);
-		const ran = noYield(() => keyOf(user), platform.task.cancel);
-		if (ran.ok) return ran.value;
-		const found = ran.yielded ? undefined : this.fromIdAlone(keyOf, userId);
+		const result = noYield(() => keyOf(user), platform.task.cancel);
+		if (result.ok) return result.value;
+		const found = result.yielded ? undefined : this.fromIdAlone(keyOf, userId);
 		// Check with a second id, since a constant key such as "slot_1" contains the id of user 1 by chance.
 		if (found !== undefined && this.fromIdAlone(keyOf, SOME_USER) !== undefined) {
 			if (!warns) return found.key;
@@ -142,7 +142,7 @@ export class Keys {
 		if (!warns) return "";
 		const text =
 			`Baton: the option "key" of driver "${name}" failed for user ${userId}. It gets a Player, ` +
-			`and must return a string made from its UserId. Cause: ${ran.message}\n${ran.traceback}`;
+			`and must return a string made from its UserId. Cause: ${result.message}\n${result.traceback}`;
 		logWarning(platform, "key_function_failed", text, { store: name });
 		return "";
 	}
@@ -157,9 +157,9 @@ export class Keys {
 			read.push(field as string);
 		};
 		const user = setmetatable({ UserId: userId }, { __index: note });
-		const ran = noYield(() => keyOf(user as Player), this.platform.task.cancel);
-		if (!ran.ok || read.isEmpty() || read.some((field) => PLAYER_FIELDS.has(field))) return undefined;
-		const key: unknown = ran.value;
+		const result = noYield(() => keyOf(user as Player), this.platform.task.cancel);
+		if (!result.ok || read.isEmpty() || read.some((field) => PLAYER_FIELDS.has(field))) return undefined;
+		const key: unknown = result.value;
 		return typeIs(key, "string") && key.find(`${userId}`, 1, true)[0] !== undefined
 			? { key, field: read[0] }
 			: undefined;

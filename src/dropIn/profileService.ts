@@ -71,11 +71,11 @@ class Store<T extends object, M> implements ServiceStore<T, M> {
 			handler(updates);
 			return updates.toStored();
 		};
-		const mail = TradeMessages.current(platform);
+		const messages = TradeMessages.current(platform);
 		// A trade cannot read a record that it has not locked, so inside one the handler sees no existing updates.
-		const posted = mail !== undefined ? change([0, []]) : records.post(key, change);
-		const added = mail && posted![1].map(([, version, isLocked, data]) => [version, isLocked, data]);
-		if (mail?.add(this._baton, key, added!) === false) return undefined;
+		const posted = messages !== undefined ? change([0, []]) : records.post(key, change);
+		const added = messages && posted![1].map(([, version, isLocked, data]) => [version, isLocked, data]);
+		if (messages?.add(this._baton, key, added!) === false) return undefined;
 		return posted !== undefined ? new Updates(platform, posted, "view") : undefined;
 	}
 

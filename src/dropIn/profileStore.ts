@@ -48,8 +48,8 @@ class Store<T extends object, M> implements StoreOfProfiles<T, M> {
 		const { driver, records } = this._baton;
 		driver.checkKey(key);
 		if (!typeIs(message, "table")) error("Baton: the message of MessageAsync must be a table", 2);
-		const mail = TradeMessages.current(driver.library.platform);
-		return mail !== undefined ? mail.add(this._baton, key, [[message]]) : records.append(key, [[message]]);
+		const messages = TradeMessages.current(driver.library.platform);
+		return messages !== undefined ? messages.add(this._baton, key, [[message]]) : records.append(key, [[message]]);
 	}
 
 	public GetAsync(key: string, version?: string): StoreProfile<T, M> | undefined {

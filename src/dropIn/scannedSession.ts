@@ -493,13 +493,13 @@ export class ScannedSession implements ScanTarget {
 		this.checkOverwrites(before);
 		const checkpoint = new Checkpoint([data]);
 		let isKept = false as boolean;
-		const keeps = (ran: CallResult<OpenRequests | undefined>): boolean => {
-			isKept = ran.ok && ran.value !== undefined && snapshots.setRequests(ran.value, host, before);
+		const keeps = (result: CallResult<OpenRequests | undefined>): boolean => {
+			isKept = result.ok && result.value !== undefined && snapshots.setRequests(result.value, host, before);
 			if (!isKept) checkpoint.restore();
 			return isKept;
 		};
 		let run!: FunctionRun;
-		const ran = runFunction(platform, { role, by, keeps }, () => {
+		const result = runFunction(platform, { role, by, keeps }, () => {
 			run = currentRun();
 			run.coversDropIns = true;
 			return change(data);
@@ -513,7 +513,7 @@ export class ScannedSession implements ScanTarget {
 		deliverPending();
 		// A send or commit that the step has spawned must fail, even if its edits of other profiles are kept.
 		run.failure = "undone";
-		if (valueOf(ran, `the function given to ${what}`, 0) === undefined) return undefined;
+		if (valueOf(result, `the function given to ${what}`, 0) === undefined) return undefined;
 		return this.core.refusal(`after ${what}, Data ${TOO_LARGE}; store less`);
 	}
 

@@ -74,8 +74,8 @@ export class StoreDriver {
 			},
 			afterClose: (deadline) => library.awaitWrites(deadline),
 		});
-		tableWatchOf(library.platform).watch = (extras, listed, decider) =>
-			watchUnlisted(library.platform, extras, listed, decider);
+		tableWatchOf(library.platform).watch = (unlisted, listed, commitFunction) =>
+			watchUnlisted(library.platform, unlisted, listed, commitFunction);
 		this.applyConstants();
 		library.onChanged.connect(() => this.applyConstants());
 		this.core.onNudge.connect((key) => this.sessions.get(key)?.fetchMessages());

@@ -65,13 +65,13 @@ class Trade implements TableChange {
 		for (const { session } of this.hosts) session!.completeData();
 	};
 
-	public readonly run = (extras: UnlistedEdits): boolean => {
-		const apply = (): boolean => this.apply(extras);
+	public readonly run = (unlisted: UnlistedEdits): boolean => {
+		const apply = (): boolean => this.apply(unlisted);
 		// This also covers `OnSave` after the game's function, where a script timeout must not leave half of a trade.
 		return unwrapResult(withCleanup(this.library.platform, apply, ({ ok }) => ok || this.undo()));
 	};
 
-	private apply(extras: UnlistedEdits): boolean {
+	private apply(unlisted: UnlistedEdits): boolean {
 		const { hosts, mail, change } = this;
 		const { platform } = this.library;
 		const cooldowns = cooldownsOf(hosts);
@@ -87,42 +87,42 @@ class Trade implements TableChange {
 		const before = hosts.map(({ session }) => session!.lastSnapshot());
 		const checkpoints = hosts.map(({ session }) => session!.checkpoint());
 		this.restore = () => {
-			extras.undoAll();
+			unlisted.undoAll();
 			for (const each of checkpoints) each.restore();
 			for (const each of cooldowns) each.charge(cooldowns, beganAt);
 		};
 		const author: ChangeAuthor = { what: "the function of TradeAsync", by: change, cure: COMMIT_CURE };
-		const sides = hosts.map(({ session }) => session!.core.commits());
+		const allCommits = hosts.map(({ session }) => session!.core.commits());
 		const decide = (): CallResult<unknown> =>
-			extras.decide(sides, author, () => {
+			unlisted.decide(allCommits, author, () => {
 				mail.open();
 				return change();
 			});
-		const ran = unwrapResult(withCleanup(platform, decide, () => mail.close()));
-		if (valueOf(ran, author.what, 0) === false) return this.stop("cancelled");
+		const result = unwrapResult(withCleanup(platform, decide, () => mail.close()));
+		if (valueOf(result, author.what, 0) === false) return this.stop("cancelled");
 		if (mail.problem !== undefined) return this.stop(mail.problem);
 		if (!hosts.every(({ session }, index) => session!.scanOutcome(author, before[index])))
 			return this.stop("too_large");
 		const after = hosts.map(({ session }) => session!.lastSnapshot());
-		if (ran.ok) {
+		if (result.ok) {
 			const deed = {
-				returned: ran.value,
+				returned: result.value,
 				before,
 				after,
-				hasChangedOthers: extras.hasChangedOthers,
+				hasChangedOthers: unlisted.hasChangedOthers,
 				hasSent: !mail.isEmpty(),
 			};
 			// This can throw if the function has edited a profile of a strict driver.
-			reportEarlyReturn(extras.run, deed, 2);
+			reportEarlyReturn(unlisted.run, deed, 2);
 		}
 		// Reject the trade if it added an unstorable value. An item that it moved there would be saved in neither
 		// record.
 		if (this.losses() > losses) return this.stop("unstorable");
-		const refused = extras.collect();
+		const refused = unlisted.collect();
 		// The only other error is that of a driver's profile that has outgrown `maxBytes`.
 		if (refused !== undefined) return this.stop(problems.get(refused) ?? "too_large");
-		if (extras.join() !== undefined) return this.stop("busy");
-		if (after.every((data, index) => data === before[index]) && mail.isEmpty() && extras.guests.isEmpty())
+		if (unlisted.join() !== undefined) return this.stop("busy");
+		if (after.every((data, index) => data === before[index]) && mail.isEmpty() && unlisted.guests.isEmpty())
 			for (const { session } of hosts) session!.expectNoChange(author);
 		return true;
 	}
@@ -168,18 +168,18 @@ function runTrade(
 	// Wait before the profiles are reserved, so that a partner stays free for other trades.
 	if (isActive() && !Cooldown.wait(cooldownsOf(hosts))) return "busy";
 	if (!isActive()) return "ended";
-	const mail = new TradeMessages(library.platform);
-	const tables = new Trade(library, hosts, change, mail);
+	const messages = new TradeMessages(library.platform);
+	const tables = new Trade(library, hosts, change, messages);
 	tables.refresh();
 	// Mock records need no commit, since a crash loses all of them together.
 	const durable = hosts.filter(({ context }) => context.driver.raw.live() !== undefined);
 	if (durable.isEmpty()) {
-		const extras = new UnlistedEdits(library.platform, undefined);
-		if (!tables.run(extras)) return tables.problem;
+		const unlisted = new UnlistedEdits(library.platform, undefined);
+		if (!tables.run(unlisted)) return tables.problem;
 		for (const { session } of hosts) session!.commit();
-		extras.hand();
-		extras.end(true);
-		mail.sendRest();
+		unlisted.hand();
+		unlisted.end(true);
+		messages.sendRest();
 		return undefined;
 	}
 	const result = tradeTables(
@@ -193,7 +193,7 @@ function runTrade(
 		return "too_large";
 	}
 	if (result.value.kind === "committed") {
-		mail.sendRest();
+		messages.sendRest();
 		return undefined;
 	}
 	if (result.value.kind !== "unfinished") return tables.problem;

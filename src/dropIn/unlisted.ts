@@ -36,12 +36,12 @@ function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<ScannedSess
 
 /**
  * Finds the drop-in profiles that a commit's function changes although the game did not pass them to the commit
- * (`listed`), and adds them to it through `extras`. Call this before the function runs, and call the returned function
+ * (`listed`), and adds them to it through `unlisted`. Call this before the function runs, and call the returned function
  * afterwards. Does not yield.
  */
 export function watchUnlisted(
 	platform: Platform,
-	extras: UnlistedEdits,
+	unlisted: UnlistedEdits,
 	listed: ReadonlyArray<object>,
 	{ what, by }: Omit<ChangeAuthor, "cure">,
 ): () => void {
@@ -58,18 +58,18 @@ export function watchUnlisted(
 		for (const { session, snapshot, losses, before } of others) {
 			const changed = before.changed();
 			if (changed.isEmpty() || (snapshot === undefined && livesOn(changed, open))) continue;
-			extras.onUndo(() => {
+			unlisted.onUndo(() => {
 				before.restore();
 				session.dropOutcome();
 			});
-			extras.onCollect(() => {
+			unlisted.onCollect(() => {
 				if (snapshot === undefined) return refusal(session, what, "ended");
 				if (!session.scanOutcome({ what, by, cure: COMMIT_CURE }, snapshot))
 					return refusal(session, what, "too_large");
 				if (session.losses() > losses) return refusal(session, what, "unstorable");
-				const side = session.core.commits();
-				const data = extras.accepts(side) ? session.core.unstage() : undefined;
-				if (data !== undefined) extras.stage(side, data);
+				const commits = session.core.commits();
+				const data = unlisted.accepts(commits) ? session.core.unstage() : undefined;
+				if (data !== undefined) unlisted.stage(commits, data);
 			});
 		}
 	};

@@ -85,14 +85,14 @@ export interface RunRules<R> {
 	/** The options of the function's driver, if they apply to it. */
 	readonly mode?: EditMode;
 	/** Called once the function is over, before any rollback. Returns true to keep its edits. */
-	readonly keeps: (ran: CallResult<R>) => boolean;
+	readonly keeps: (result: CallResult<R>) => boolean;
 	/** Lets the function itself start calls that write (rule E25). */
 	readonly mayWrite?: boolean;
 }
 
 /** The {@link RunRules.keeps} of a function that returns a `Result`. */
-export function hasSucceeded(ran: CallResult<Result<unknown>>): boolean {
-	return ran.ok && ran.value.success;
+export function hasSucceeded(result: CallResult<Result<unknown>>): boolean {
+	return result.ok && result.value.success;
 }
 
 /**
@@ -121,11 +121,11 @@ export function runFunction<R>(platform: Platform, rules: RunRules<R>, body: () 
 		if (run.role === "edit") run.savepoints = saveDrafts();
 	}
 	running.run = run;
-	const ran = noYield(body, platform.task.cancel, !rules.mayWrite);
+	const result = noYield(body, platform.task.cancel, !rules.mayWrite);
 	running.run = outer;
-	if (!rules.keeps(ran)) failRun(run);
+	if (!rules.keeps(result)) failRun(run);
 	if (outer === false && undoLog.size() + openDrafts.size() > 0) clearStack(run);
-	return ran;
+	return result;
 }
 
 /** Returns the innermost run if a script timeout has interrupted it. */

@@ -205,8 +205,8 @@ export interface CommitEffect {
  * for {@link isLikelyCancel}, and if it has stopped short: it sent no message, changed fewer profiles than its call
  * lists, and returned nothing after fewer than `fewest` or a string after at most one. Returns true if it reported.
  */
-export function reportEarlyReturn(run: FunctionRun, deed: CommitEffect, fewest: number): boolean {
-	const { returned, before, after, hasChangedOthers, hasSent } = deed;
+export function reportEarlyReturn(run: FunctionRun, commitEffect: CommitEffect, fewest: number): boolean {
+	const { returned, before, after, hasChangedOthers, hasSent } = commitEffect;
 	const changed = after.filter((data, index) => data !== before[index]).size();
 	const enough = returned === undefined ? fewest : typeIs(returned, "string") ? 2 : 0;
 	const isShort = hasSent !== true && changed + (hasChangedOthers ? 1 : 0) < math.min(enough, before.size());

@@ -51,7 +51,7 @@ function define(payers: Payers, kind: EscrowKind): EscrowCoordinator {
 	return coordinator;
 }
 
-function realmOf({ context, settings }: DriverParts<object>): StorageKind {
+function storageKindOf({ context, settings }: DriverParts<object>): StorageKind {
 	const { name: store, traits, platform } = context.store;
 	if (!traits.isShared) return { store, realm: "in memory" };
 	return { store, realm: platform.isStudio && settings.studio === "separate" ? "Studio's own" : "live" };
@@ -148,9 +148,9 @@ export function escrow<T extends object, Shared extends object, Input, Order, An
 	const parts = partsOf(shared) as unknown as DriverParts<object>;
 	const decide = definition.decide as (shared: object, order: unknown) => unknown;
 	const steps = guardedSteps(payers.parts.context.store.platform, name, definition as unknown as EscrowSteps);
-	const [payerRealm, keyRealm] = [realmOf(payers.parts), realmOf(parts)];
+	const [payerStorage, keyStorage] = [storageKindOf(payers.parts), storageKindOf(parts)];
 	// With mixed storage, a later session would look for the answer in a different store and miss it.
-	const obstacle = payerRealm.realm !== keyRealm.realm ? mixedStorage(name, payerRealm, keyRealm) : undefined;
+	const obstacle = payerStorage.realm !== keyStorage.realm ? mixedStorage(name, payerStorage, keyStorage) : undefined;
 	const kind: EscrowKind = { ...keyKind(keysOf(parts), name, steps, decide), obstacle };
 	const coordinator = define(payers, kind);
 	if (steps.give === undefined && steps.refund === undefined) {

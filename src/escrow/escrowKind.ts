@@ -42,12 +42,12 @@ export interface EscrowKind {
 	 * Decides a new request, trying until `deadline` on the platform's clock. Yields. Returns undefined if the verdict
 	 * is no longer wanted.
 	 */
-	readonly decide: (request: StoredRequest, asker: Requester, deadline: number) => KeyVerdict | undefined;
+	readonly decide: (request: StoredRequest, requester: Requester, deadline: number) => KeyVerdict | undefined;
 	/**
 	 * Reads the answer to an earlier session's request, or fences the request so that it can never be granted. Yields.
 	 * Returns undefined if the verdict is no longer wanted.
 	 */
-	readonly resolve: (request: StoredRequest, asker: Requester) => FinalVerdict | undefined;
+	readonly resolve: (request: StoredRequest, requester: Requester) => FinalVerdict | undefined;
 }
 
 const validatorOf = perPlatform(({ http }) => new Validator(VALUE_BYTES, (value) => storedSize(http, value)));

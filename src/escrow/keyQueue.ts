@@ -60,7 +60,7 @@ export interface QueueParts {
 	readonly onIdle: (key: string) => void;
 }
 
-/** Batches this server's requests for one shared key. It sends one update, called a *turn*, at a time. */
+/** Batches this server's requests for one shared key. Servers take turns, and each sends one update per turn. */
 export class KeyQueue {
 	private asks: ReadonlyArray<Asked> = [];
 	private readonly settled = new Set<string>();
@@ -101,16 +101,16 @@ export class KeyQueue {
 	}
 
 	/** Queues a request and yields until its verdict is final. Returns undefined if that is no longer wanted. */
-	public ask(question: QueuedRequest): FinalVerdict | undefined {
+	public ask(request: QueuedRequest): FinalVerdict | undefined {
 		const { platform } = this.parts.context.store;
-		const asked: Asked = { ...question, since: platform.clock(), verdict: new Waiter(platform) };
+		const asked: Asked = { ...request, since: platform.clock(), verdict: new Waiter(platform) };
 		this.asks = [...this.asks, asked];
 		// An old request's long backoff must not delay a new one.
 		if (this.retryAt > platform.clock() + PAUSE.last)
 			this.retryAt = platform.clock() + PAUSE.first * platform.random();
 		this.wake();
-		if (question.deadline !== undefined) {
-			asked.verdict.wait(question.deadline - platform.clock());
+		if (request.deadline !== undefined) {
+			asked.verdict.wait(request.deadline - platform.clock());
 			this.withdraw(asked);
 		}
 		const verdict = asked.verdict.wait();
@@ -175,12 +175,12 @@ export class KeyQueue {
 	private turn(): boolean {
 		const { context, awaitPayments, onIdle } = this.parts;
 		const { platform } = context.store;
-		const work = escrowThreadsOf(platform);
+		const threads = escrowThreadsOf(platform);
 		const hasRemovals = !this.settled.isEmpty() || !this.archived.isEmpty();
-		const removalAt = work.isClosing ? 0 : this.removalAt;
+		const removalAt = threads.isClosing ? 0 : this.removalAt;
 		const dueAt = math.max(this.turnAt, this.retryAt, this.asks.isEmpty() && hasRemovals ? removalAt : 0);
 		const hasWork = hasRemovals || !this.asks.isEmpty();
-		if (dueAt > platform.clock() && (hasWork || !work.isClosing)) this.changes.wait(dueAt - platform.clock());
+		if (dueAt > platform.clock() && (hasWork || !threads.isClosing)) this.changes.wait(dueAt - platform.clock());
 		else if (hasWork) {
 			// Wait a frame, so that other requests saved in this frame join the batch.
 			platform.task.wait();
@@ -199,12 +199,12 @@ export class KeyQueue {
 		for (const asked of this.asks) if (!asked.isWanted()) this.answer(asked, undefined);
 		if (this.asks.isEmpty() && this.settled.isEmpty() && this.archived.isEmpty()) return;
 		this.losses += 1;
-		const setback = this.call.run();
-		if (setback !== undefined) {
+		const failure = this.call.run();
+		if (failure !== undefined) {
 			for (const asked of this.asks) {
-				asked.cause = setback.cause;
-				asked.onSetback?.(setback.cause);
-				if (setback.isFinal) this.withdraw(asked);
+				asked.cause = failure.cause;
+				asked.onSetback?.(failure.cause);
+				if (failure.isFinal) this.withdraw(asked);
 			}
 		}
 		if (this.losses === 0) return;

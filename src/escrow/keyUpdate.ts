@@ -50,7 +50,7 @@ export type Verdict =
 	| { readonly kind: "refused" | "forgotten" }
 	| { readonly kind: "closed"; readonly cause?: BatonError };
 
-/** The input of `turn`: one server's batch for one key. */
+/** The input of `updateKey`: one server's batch for one key. */
 export interface KeyUpdateInput<A extends KeyRequest> {
 	readonly asks: ReadonlyArray<A>;
 	/** Ids whose settlement is stored, and ids whose answers are in the archive. */
@@ -78,7 +78,7 @@ export interface KeyUpdate<A extends KeyRequest> {
 	readonly claimed?: ReadonlyMap<string, defined>;
 }
 
-/** The record while a turn changes it. */
+/** The record while an update changes it. */
 class Draft<A extends KeyRequest> {
 	public readonly answers: Map<string, defined>;
 	public readonly granted = new Array<A>();
@@ -170,14 +170,14 @@ export function updateMissingKey<A extends KeyRequest>(asks: ReadonlyArray<A>, n
  * the server's next turn.
  *
  * Idempotent, because a grant is stored with its answer, which a rerun returns. It must not run after the update has
- * returned, since the answer may be deleted by then. Pure if the functions of `request` are.
+ * returned, since the answer may be deleted by then. Pure if the functions of `input` are.
  */
-export function updateKey<A extends KeyRequest>(record: StoredRecord, request: KeyUpdateInput<A>): KeyUpdate<A> {
-	const { now } = request;
+export function updateKey<A extends KeyRequest>(record: StoredRecord, input: KeyUpdateInput<A>): KeyUpdate<A> {
+	const { now } = input;
 	const found = record.Meta.Escrow ?? UNUSED;
-	const draft = new Draft(record, found, request);
+	const draft = new Draft(record, found, input);
 	const verdicts = new Map<A, Verdict>();
-	for (const ask of request.asks) {
+	for (const ask of input.asks) {
 		const verdict = draft.verdictOf(ask);
 		if (verdict !== undefined) verdicts.set(ask, verdict);
 	}
@@ -188,7 +188,7 @@ export function updateKey<A extends KeyRequest>(record: StoredRecord, request: K
 	if (!draft.writes && claimed === undefined) return outcome;
 	const { delivered } = draft;
 	const changed = delivered !== undefined ? withDelivered(record, delivered) : record;
-	const bytes = request.bytesOf(changed.Data) + draft.bytes + META_BYTES;
+	const bytes = input.bytesOf(changed.Data) + draft.bytes + META_BYTES;
 	const seconds = math.max(PACE.seconds, bytes / PACE.bytesPerSecond, sparingPeriod(bytes));
 	const Escrow: StoredEscrow = {
 		Seq: found.Seq + 1,
@@ -197,6 +197,6 @@ export function updateKey<A extends KeyRequest>(record: StoredRecord, request: K
 		Swept: claimed !== undefined ? math.floor(now) : found.Swept,
 		Answers: draft.answers as unknown as StoredEscrow["Answers"],
 	};
-	const Migrations = delivered !== undefined ? request.migrations : changed.Meta.Migrations;
+	const Migrations = delivered !== undefined ? input.migrations : changed.Meta.Migrations;
 	return { ...outcome, write: { ...changed, Meta: { ...changed.Meta, Migrations, Escrow } } };
 }

@@ -66,7 +66,7 @@ export class KeyUpdater<A extends TrackedRequest> {
 	/** Sends the next batch, and returns the failure, if any. Yields. */
 	public run(): UpdateFailure | undefined {
 		const { context, key } = this.parts;
-		let setback = undefined as UpdateFailure | undefined;
+		let failure = undefined as UpdateFailure | undefined;
 		const resolver: ConflictResolver<object> = new ConflictResolver(context, {
 			key,
 			purpose: "flush",
@@ -75,28 +75,28 @@ export class KeyUpdater<A extends TrackedRequest> {
 			pause: (why, { obstacle, atOnce }) => {
 				if (atOnce) return undefined;
 				const lock = obstacle !== undefined && "lock" in obstacle ? obstacle.lock : undefined;
-				setback =
+				failure =
 					lock !== undefined && lock.Tx !== true
 						? { cause: loadedKey({ store: context.store.name, key }, lock), isFinal: true }
 						: { cause: why, isFinal: why.retryable === false };
 				return why;
 			},
 		});
-		const result = resolver.run((known) => this.attempt(resolver, known));
+		const result = resolver.run((facts) => this.attempt(resolver, facts));
 		return result.success
 			? undefined
-			: (setback ?? { cause: result.error, isFinal: result.error.retryable !== true });
+			: (failure ?? { cause: result.error, isFinal: result.error.retryable !== true });
 	}
 
-	private attempt(resolver: ConflictResolver<object>, known: AttemptFacts): Result<AttemptResult<true>> {
+	private attempt(resolver: ConflictResolver<object>, given: AttemptFacts): Result<AttemptResult<true>> {
 		const { context, key, nextBatch, onAnswer, onNoRoom, isLoadedHere } = this.parts;
 		const { store } = context;
 		const batch = nextBatch();
-		const knowledge = isLoadedHere() ? { ...known, takeOrphan: undefined } : known;
+		const facts = isLoadedHere() ? { ...given, takeOrphan: undefined } : given;
 		const now = store.now() ?? store.platform.time();
 		let runs = 0;
 		const decide = asTransform(
-			(value, heldTime, keyInfo) => this.decide(value, heldTime, { ...knowledge, keyInfo }, batch, now),
+			(value, heldTime, keyInfo) => this.decide(value, heldTime, { ...facts, keyInfo }, batch, now),
 			undefined,
 			(record) => (store.traits.isDataStore ? jsonBytes(store.platform.http, record) : 0),
 		);
@@ -119,7 +119,7 @@ export class KeyUpdater<A extends TrackedRequest> {
 		if (seconds > 0) onNoRoom(seconds);
 		if (write !== undefined && admission!.keep === undefined) {
 			resolver.reportAdmitted(admission!);
-			this.memory.decisions.seenClean(known.decided ?? []);
+			this.memory.decisions.seenClean(given.decided ?? []);
 			if (!done!.granted.isEmpty()) context.saved(key, write.Data as object);
 		}
 		if (done !== undefined) onAnswer(batch, done, !isCancelled);
@@ -133,13 +133,13 @@ export class KeyUpdater<A extends TrackedRequest> {
 	private decide(
 		value: unknown,
 		heldTime: number | undefined,
-		known: AttemptFacts & { readonly keyInfo?: RecordInfo },
+		facts: AttemptFacts & { readonly keyInfo?: RecordInfo },
 		batch: Batch<A>,
 		now: number,
 	): Run<A> {
 		const { context, key } = this.parts;
 		const { gate, messages, store } = context;
-		const admission = admissionOf(value, heldTime, gate.rules, known);
+		const admission = admissionOf(value, heldTime, gate.rules, facts);
 		invariant(admission.keep !== "mine" && admission.keep !== "released", "an escrow has no lock");
 		if (admission.keep === "invalid") return { admission, done: updateMissingKey(batch.asks, now) };
 		if (admission.record === undefined) return { admission };

@@ -10,7 +10,7 @@ import { SharedKeys } from "./sharedKeys";
 import { Grant } from "./keyUpdate";
 
 /**
- * The `Kind` for `Baton.stock`. Each shard sells its own serial numbers, and a request tries shards until one has a
+ * The `EscrowKind` for `Baton.stock`. Each shard sells its own serial numbers, and a request tries shards until one has a
  * unit left.
  */
 export class StockKind implements EscrowKind {
@@ -31,7 +31,7 @@ export class StockKind implements EscrowKind {
 	public readonly fits = ({ Shards: shards, Count }: StoredRequest): boolean =>
 		typeIs(shards, "number") && typeIs(Count, "number");
 
-	public readonly decide = (_: StoredRequest, asker: Requester, deadline: number): KeyVerdict | undefined => {
+	public readonly decide = (_: StoredRequest, requester: Requester, deadline: number): KeyVerdict | undefined => {
 		const { shards, keys, name } = this;
 		const { platform } = keys.context.store;
 		const checked = retried(platform, quickFor(deadline - platform.clock()), () => {
@@ -43,7 +43,7 @@ export class StockKind implements EscrowKind {
 		if (cause !== undefined) return { verdict: { kind: "closed", cause }, key: name };
 		for (let shard = this.pick(); shard !== undefined; shard = this.pick()) {
 			const [key, from] = [shardKey(name, shard), shard];
-			const verdict = keys.queueOf(key).ask({ ...asker, deadline, decide: (data) => this.sell(from, data) });
+			const verdict = keys.queueOf(key).ask({ ...requester, deadline, decide: (data) => this.sell(from, data) });
 			if (verdict === undefined) return undefined;
 			if (verdict.kind === "granted")
 				shards.note(shard, ((verdict.answer as number) - shard) / this.size.shards + 1);
@@ -55,12 +55,12 @@ export class StockKind implements EscrowKind {
 
 	public readonly resolve = (
 		{ Shards: shards, Count }: StoredRequest,
-		asker: Requester,
+		requester: Requester,
 	): FinalVerdict | undefined => {
 		const size: StockSize = { count: Count!, shards: shards! };
 		// Look without fencing first: usually one shard has the answer, so the others need no write.
-		const firstRound = size.shards > 1 ? this.askAll(size, asker, false) : undefined;
-		return firstRound?.kind === "granted" ? firstRound : this.askAll(size, asker, true);
+		const firstRound = size.shards > 1 ? this.askAll(size, requester, false) : undefined;
+		return firstRound?.kind === "granted" ? firstRound : this.askAll(size, requester, true);
 	};
 
 	/** Returns the shard to buy from, or undefined if all are sold out. May yield when the current shard runs out. */
@@ -84,16 +84,18 @@ export class StockKind implements EscrowKind {
 	 * Looks for a request's answer in every shard. With `fences`, also blocks a later grant in each shard that has
 	 * units left. Yields.
 	 */
-	private askAll(size: StockSize, asker: Requester, fences: boolean): FinalVerdict | undefined {
+	private askAll(size: StockSize, requester: Requester, fences: boolean): FinalVerdict | undefined {
 		let granted: FinalVerdict | undefined;
 		let isWhole = true;
-		const isWanted = (): boolean => granted === undefined && asker.isWanted();
+		const isWanted = (): boolean => granted === undefined && requester.isWanted();
 		const jobs = new Array<() => void>();
 		for (const shard of $range(1, math.min(size.shards, size.count))) {
 			const needsFence = (data: unknown): boolean =>
 				fences && nextSerial(size, shard, (data as ShardData).Sold) !== undefined;
 			jobs.push(() => {
-				const verdict = this.keys.queueOf(shardKey(this.name, shard)).ask({ ...asker, isWanted, needsFence });
+				const verdict = this.keys
+					.queueOf(shardKey(this.name, shard))
+					.ask({ ...requester, isWanted, needsFence });
 				if (verdict?.kind === "granted") granted = verdict;
 				isWhole &&= verdict !== undefined;
 			});

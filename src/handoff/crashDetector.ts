@@ -42,8 +42,8 @@ export interface CrashProof extends Omit<FoundTails, "entry"> {
  * Returns true if the proof that a server has stopped was confirmed in the last 3 s, and so may still be used
  * (rule 3.3). While MemoryStore is slow, that limit grows by the extra time that two polls take. Pure.
  */
-export function isFresh(death: CrashProof | undefined, now: number): death is CrashProof {
-	return death !== undefined && now - death.at <= PROOF.fresh + 2 * POLL_CALLS * (death.lag ?? 0);
+export function isFresh(proof: CrashProof | undefined, now: number): proof is CrashProof {
+	return proof !== undefined && now - proof.at <= PROOF.fresh + 2 * POLL_CALLS * (proof.lag ?? 0);
 }
 
 /** Returns the closed log of the stopped server. Pure. */
@@ -52,11 +52,11 @@ export function tailsOf({ tails, spill, gap }: CrashProof): FoundTails {
 }
 
 /**
- * Returns evidence that `lock` may be taken because its server has stopped. It stays valid as long as `watch` keeps
+ * Returns evidence that `lock` may be taken because its server has stopped. It stays valid as long as `detector` keeps
  * finding no heartbeat. Does not yield.
  */
-export function evidenceOf(watch: CrashDetector, death: CrashProof, lock: StoredLock): Evidence {
-	return { kind: "stopped", lock, tails: tailsOf(death), holds: watch.confirms(death) };
+export function evidenceOf(detector: CrashDetector, proof: CrashProof, lock: StoredLock): Evidence {
+	return { kind: "stopped", lock, tails: tailsOf(proof), holds: detector.confirms(proof) };
 }
 
 /** What the polls so far have found. */
@@ -175,8 +175,8 @@ export class CrashDetector {
 	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;
 		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
-			const life = this.verdict(seconds, operation);
-			if (life !== undefined) return ok(life === "alive" || this.isBack(life.at) ? "alive" : tailsOf(life));
+			const proof = this.verdict(seconds, operation);
+			if (proof !== undefined) return ok(proof === "alive" || this.isBack(proof.at) ? "alive" : tailsOf(proof));
 			// A cancel cuts the wait above short, so the heartbeat has not been missing for long enough to close the
 			// log.
 			if (operation?.isCancelled() === true) return ok("cancelled");

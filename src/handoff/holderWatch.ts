@@ -74,14 +74,14 @@ export class HolderWatch {
 			this.boxedAt = -math.huge;
 			this.ask(lock);
 		}
-		const life =
+		const detector =
 			lock.Presence === true && lock.Tx !== true
 				? internalsOf(this.handoff).lives.watchOf(lock.JobId)
 				: undefined;
-		if (life === this.life || this.stopped) return;
+		if (detector === this.life || this.stopped) return;
 		this.stopWaiting?.();
-		this.life = life;
-		this.stopWaiting = life?.wait(() => operation.wake());
+		this.life = detector;
+		this.stopWaiting = detector?.wait(() => operation.wake());
 	}
 
 	/** Stops the requests and the watch. Does not yield. */
@@ -104,12 +104,12 @@ export class HolderWatch {
 		// never expires (rule T4a.3).
 		if (isLoggedReleaseOf(tailIn(entry, profile), lock.Token))
 			return { kind: "released", lock, tails: { entry }, holds: () => true };
-		const death = life?.death;
-		if (life === undefined || !isFresh(death, this.platform.clock())) return undefined;
+		const proof = life?.death;
+		if (life === undefined || !isFresh(proof, this.platform.clock())) return undefined;
 		// If the holder has no primary log, its heartbeat must have been missing for long enough after this version of
 		// the lock was first seen. The holder was alive when it wrote that version, so earlier polls do not count.
-		if (death.tails === undefined && this.metAt > death.since && !life.isSilentSince(this.metAt)) return undefined;
-		return evidenceOf(life, death, lock);
+		if (proof.tails === undefined && this.metAt > proof.since && !life.isSilentSince(this.metAt)) return undefined;
+		return evidenceOf(life, proof, lock);
 	}
 
 	/**

@@ -32,9 +32,9 @@ export class PeerHeartbeats {
 		const known = this.watches.get(jobId);
 		if (known !== undefined) return known;
 		// Drop idle watches, since a long-running server meets many others.
-		for (const [other, watch] of this.watches) if (!watch.isLooking()) this.watches.delete(other);
-		const watch = new CrashDetector(this.platform, this.presence, this.peers, jobId);
-		this.watches.set(jobId, watch);
-		return watch;
+		for (const [other, detector] of this.watches) if (!detector.isLooking()) this.watches.delete(other);
+		const detector = new CrashDetector(this.platform, this.presence, this.peers, jobId);
+		this.watches.set(jobId, detector);
+		return detector;
 	}
 }

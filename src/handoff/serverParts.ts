@@ -97,18 +97,20 @@ export class ServerParts {
 		this.peers = new PeerTails(jobId, primaryLogs, spills);
 		this.tails = new HandoffTails(platform, context, this.peers);
 		this.heartbeat = new Heartbeat(platform, presence, this.tails);
-		const lives = new PeerHeartbeats(platform, jobId, presence, this.peers);
-		this.lives = lives;
-		this.requests = new Requests(platform, jobId, messages, drivers, (other) => lives.watchOf(other).readEntry());
+		const heartbeats = new PeerHeartbeats(platform, jobId, presence, this.peers);
+		this.lives = heartbeats;
+		this.requests = new Requests(platform, jobId, messages, drivers, (other) =>
+			heartbeats.watchOf(other).readEntry(),
+		);
 		this.sweep = new Sweep(platform, this.peers, roster, {
 			jobId,
 			onSweep: () => {
 				if (presence.findsRival()) this.tails.stepAside();
 			},
-			isSilent: (other) => lives.isAlive(other) === false,
+			isSilent: (other) => heartbeats.isAlive(other) === false,
 			prove: (other) => {
-				const death = lives.watchOf(other).verdict(PROOF.sweep);
-				return typeIs(death, "table") ? tailsOf(death) : undefined;
+				const proof = heartbeats.watchOf(other).verdict(PROOF.sweep);
+				return typeIs(proof, "table") ? tailsOf(proof) : undefined;
 			},
 		});
 	}

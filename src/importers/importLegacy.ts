@@ -116,14 +116,14 @@ export function importedFrom(value: unknown, why: string, rules: LegacyRules, ke
 	}
 	// Give the game a copy, because the originals are written back to the store.
 	const info = deepClone({ userIds: key.userIds, metadata: key.metadata }) as LegacyKeyInfo;
-	const ran = noYield((): LegacyRecord<unknown> | undefined => {
+	const result = noYield((): LegacyRecord<unknown> | undefined => {
 		const read = typeIs(importLegacy, "function")
 			? { data: importLegacy(value, info) }
 			: settledValue(importLegacy.read(value, info));
 		return typeIs(read, "table") ? { ...read, data: settledValue(read.data) } : read;
 	});
-	if (!ran.ok) return { reason: `importLegacy failed on it: ${ran.message}. Correct that function` };
-	const found = ran.value;
+	if (!result.ok) return { reason: `importLegacy failed on it: ${result.message}. Correct that function` };
+	const found = result.value;
 	if (found?.data === undefined) {
 		return { reason: "importLegacy returned nothing for it. Correct that function, or the stored value" };
 	}

@@ -17,15 +17,15 @@ export class Board {
 
 	/** Undefined if the game's function fails: a bug in it must not empty the board. Does not yield. */
 	public scoreOf(userId: number, data: object): Score | undefined {
-		const ran = noYield(() => this.value(data), this.platform.task.cancel);
-		if (!ran.ok) {
+		const result = noYield(() => this.value(data), this.platform.task.cancel);
+		if (!result.ok) {
 			this.warnOfScore(
 				`failed for user ${userId}, who keeps the old score. Fix that ` +
-					`function: ${ran.message}\n${ran.traceback}`,
+					`function: ${result.message}\n${result.traceback}`,
 			);
 			return undefined;
 		}
-		const { value } = ran;
+		const { value } = result;
 		if (typeIs(value, "number") && value === value) return math.floor(value);
 		if (value !== undefined) {
 			this.warnOfScore(

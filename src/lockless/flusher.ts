@@ -95,7 +95,7 @@ export class Flusher<T extends object> {
 		const isBehind = request.lock !== undefined && this.queues(request) && turnstile.hasWaiters();
 		const mayTry = !isBehind || (request.waits && this.standInLine(request));
 		const answer = mayTry
-			? resolver.run((known) => this.attempt(request, resolver, known, userIds))
+			? resolver.run((facts) => this.attempt(request, resolver, facts, userIds))
 			: err(keptBusy(store.name, key));
 		// Leave the queue before the commit: the next server's first poll takes about as long as the commit does.
 		turnstile.leave();
@@ -104,7 +104,7 @@ export class Flusher<T extends object> {
 		return answer;
 	}
 
-	/** Returns true if the request must join the `LockQueue` queue when the key is contended. */
+	/** Returns true if the request must join the `LockQueue` when the key is contended. */
 	private queues({ skipsLine }: FlushOrder): boolean {
 		const { isClosing, store } = this.parts.context;
 		return skipsLine !== true && !isClosing && store.traits.isShared && !this.turnstile.hasTicket();
@@ -165,16 +165,16 @@ export class Flusher<T extends object> {
 	private attempt(
 		request: FlushOrder,
 		resolver: ConflictResolver<T>,
-		known: AttemptFacts,
+		facts: AttemptFacts,
 		userIds: ReadonlyArray<number> | undefined,
 	): Result<AttemptResult<FlushAnswer<T>>> {
 		const { context, key, updates, memory, queue, writer, apply, onSeen } = this.parts;
 		const { store, gate } = context;
 		const { platform } = store;
-		const { storeNow, wallNow } = known.claim;
+		const { storeNow, wallNow } = facts.claim;
 		const sent = updates.send((storeNow ?? wallNow) * 1000, platform.clock());
 		const inputs = {
-			...known,
+			...facts,
 			...gate.rules,
 			time: platform.time(),
 			writer,
@@ -219,7 +219,7 @@ export class Flusher<T extends object> {
 			const hasWaited = request.waits && report < request.operation.left() && this.sleep(request, report);
 			const isLastChance = request.lock === undefined && context.isClosing && !request.operation.isCancelled();
 			return hasWaited || isLastChance
-				? this.attempt(request, resolver, known, userIds)
+				? this.attempt(request, resolver, facts, userIds)
 				: ok({ failed: keptBusy(store.name, key) });
 		}
 		if (report.write !== undefined) context.metric("flush.seconds", platform.clock() - started);
@@ -230,7 +230,7 @@ export class Flusher<T extends object> {
 		if (report.write !== undefined || report.keep === "clean" || report.keep === "mine") {
 			if (report.write !== undefined) resolver.reportAdmitted(report.admitted);
 			updates.settle();
-			memory.decisions.seenClean(known.decided ?? []);
+			memory.decisions.seenClean(facts.decided ?? []);
 			const data = report.data as DeepReadonly<T>;
 			return ok({ through: { wrote: report.write !== undefined, record, data } });
 		}
@@ -241,7 +241,7 @@ export class Flusher<T extends object> {
 				return ok({ failed: report.problem });
 			case "renumber":
 				updates.renumber(report.floor);
-				return this.attempt(request, resolver, known, userIds);
+				return this.attempt(request, resolver, facts, userIds);
 			case "held":
 			case "legacy":
 			case "elsewhere":

@@ -123,25 +123,25 @@ export class SharedData<T extends object> implements CommitView {
 		const { gate } = this.context;
 		const role = what === "profile.increment" || what === "profile.set" ? "field" : "edit";
 		let rejection = undefined as BatonError | undefined;
-		const ran = this.runChange(role, change, before, (changed) => {
+		const result = this.runChange(role, change, before, (changed) => {
 			if (gate.isAllOrNothing) rejection = currentRun().rejection;
 			if (rejection !== undefined) return err(rejection);
 			// The function, or a thread that it spawned, may have closed the profile.
 			const closed = closedError();
 			return closed !== undefined ? err(closed) : gate.validateEdit(this.key, changed, before, undefined, change);
 		});
-		if (ran.ok && ran.value.success) {
-			gate.noteUpdate(ran.value.value, before);
+		if (result.ok && result.value.success) {
+			gate.noteUpdate(result.value.value, before);
 			if (running.run) this.announce(true);
 			// Queue even an update that changed nothing, since it may change newer stored data.
 			this.push(change);
 			if (this.preview !== undefined) this.preview.hasEditsOnTop = true;
-			this.setData(ran.value.value);
+			this.setData(result.value.value);
 			if (running.run) noteEffect(() => this.data !== before);
 			this.announce();
 		}
 		deliverPending();
-		const validated = valueOf(ran, `the function given to ${what}`, 5);
+		const validated = valueOf(result, `the function given to ${what}`, 5);
 		// A rejected inner edit has already warned.
 		return validated.success ? ok(undefined) : err(rejection ?? gate.refusals.report(validated.error));
 	}
@@ -220,11 +220,13 @@ export class SharedData<T extends object> implements CommitView {
 		repairIfTimedOut();
 		// Otherwise this function would block the key's other updates forever.
 		if (this.timeouts.get(change) === MAX_TIMEOUTS) return fail("its function keeps hitting the script timeout");
-		const ran = this.runChange("lenient", change, data, (changed) =>
+		const result = this.runChange("lenient", change, data, (changed) =>
 			changed === data ? ok(data) : gate.validate(this.key, changed, data, undefined, change),
 		);
-		if (ran.ok) return ran.value;
-		return fail(ran.yielded ? "its function yielded, but it must not yield" : `its function threw: ${ran.message}`);
+		if (result.ok) return result.value;
+		return fail(
+			result.yielded ? "its function yielded, but it must not yield" : `its function threw: ${result.message}`,
+		);
 	}
 
 	/** Runs an update's function on `data`, and passes its result to `validate`. */
@@ -236,12 +238,12 @@ export class SharedData<T extends object> implements CommitView {
 	): CallResult<Result<DeepReadonly<T>>> {
 		const { store, gate } = this.context;
 		const [outer, outerRun] = [this.isUpdating, running.lockless];
-		const keeps = (ran: CallResult<Result<DeepReadonly<T>>>): boolean => {
+		const keeps = (result: CallResult<Result<DeepReadonly<T>>>): boolean => {
 			this.isUpdating = outer;
 			running.lockless = outerRun;
-			if (!ran.ok && ran.message === TIMEOUT_ERROR)
+			if (!result.ok && result.message === TIMEOUT_ERROR)
 				this.timeouts.set(change, (this.timeouts.get(change) ?? 0) + 1);
-			return ran.ok && ran.value.success;
+			return result.ok && result.value.success;
 		};
 		return runFunction(store.platform, { role, by: change, mode: gate, keeps }, () => {
 			this.isUpdating = true;

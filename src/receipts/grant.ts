@@ -42,10 +42,10 @@ export function grant<T extends object>(
 	const { platform } = store;
 	stayOutside(platform, what);
 	for (;;) {
-		const extras = new UnlistedEdits(platform, markers);
+		const unlisted = new UnlistedEdits(platform, markers);
 		profile.awaitFree();
 		const granted = whileReserved(platform, [profile], busy, () =>
-			withUnlistedEdits(extras, () => grantReserved(profile, id, what, change, extras)),
+			withUnlistedEdits(unlisted, () => grantReserved(profile, id, what, change, unlisted)),
 		);
 		if (!granted.success) {
 			if (granted.error.type === "undecided") platform.task.spawn(() => profile.awaitStored(id) && onStored());
@@ -70,7 +70,7 @@ function grantReserved<T extends object>(
 	id: string,
 	what: string,
 	change: (data: DeepReadonly<T>) => DeepReadonly<T> | T,
-	extras: UnlistedEdits,
+	unlisted: UnlistedEdits,
 ): Result<"stored" | "known" | Wait> {
 	const { store, gate, retry } = profile.context;
 	const { platform } = store;
@@ -79,30 +79,30 @@ function grantReserved<T extends object>(
 	if (participant.ids().includes(id)) return ok("known");
 	const full = awaitRoom(platform, [profile], COPIES.alone);
 	if (full !== undefined) return err(full);
-	const after = whileDeciding(extras, [participant], { what, by: change, isProduct: true, mode: gate }, () =>
+	const after = whileDeciding(unlisted, [participant], { what, by: change, isProduct: true, mode: gate }, () =>
 		change(gate.forGame(profile.live.latest)),
 	);
-	if (extras.run.rejection !== undefined) return err(extras.run.rejection);
+	if (unlisted.run.rejection !== undefined) return err(unlisted.run.rejection);
 	const validated = participant.validate(after, change);
 	if (!validated.success) return typeIs(after, "table") ? validated : err(withUsage(validated.error));
-	const refused = extras.collect();
+	const refused = unlisted.collect();
 	if (refused !== undefined) return err(refused);
-	if (extras.guests.size() > MAX_QUIET_GUESTS) {
+	if (unlisted.guests.size() > MAX_QUIET_GUESTS) {
 		const text =
-			`Baton: ${what} at ${gameLine(change)} edits ${extras.guests.size()} other profiles. ` +
+			`Baton: ${what} at ${gameLine(change)} edits ${unlisted.guests.size()} other profiles. ` +
 			"They are all saved atomically with the purchase, so one failing record delays all " +
 			"of them. Give server-wide bonuses in the option onGranted";
 		warnOnce(platform, "wide_purchase", text, { store: store.name, key: profile.key }, `wide ${what}`);
 	}
-	const taken = extras.join();
-	const { blocker } = extras;
+	const taken = unlisted.join();
+	const { blocker } = unlisted;
 	if (blocker !== undefined) return ok(() => blocker.awaitFree());
 	if (taken !== undefined) return err(busy(taken));
 	// Store the id even if the data is unchanged, so that the purchase is never decided again.
 	const share = { participant, data: validated.value, isStamped: true };
 	// A marker needs a new key for each attempt, so it cannot use the purchase's id.
-	const [txId, names] = extras.needsMarker() ? [platform.http.GenerateGUID(false), [id]] : [id, undefined];
-	const coordinator = new Coordinator(platform, { id: txId, retry }, [{ ...share, names }], extras, [], true);
+	const [txId, names] = unlisted.needsMarker() ? [platform.http.GenerateGUID(false), [id]] : [id, undefined];
+	const coordinator = new Coordinator(platform, { id: txId, retry }, [{ ...share, names }], unlisted, [], true);
 	// Recheck the write quota, now that the function has determined the keys and their sizes.
 	if (coordinator.sizeProblem() === undefined && coordinator.roomProblem() !== undefined) {
 		return ok(() => {

@@ -13,7 +13,7 @@ import { sameData } from "../util/sameData";
  */
 export function runProduct(by: Callback, buyer: object, data: object, receipt: ReceiptInfo): object {
 	const { context, live } = OpenProfile.hostOf(buyer)!;
-	const extras = unlistedEditsOf(context.store.platform)!;
+	const unlisted = unlistedEditsOf(context.store.platform)!;
 	let returned: unknown;
 	const after = changedBy(by, data, {
 		owner: OpenProfile.ownerOf(buyer),
@@ -24,12 +24,12 @@ export function runProduct(by: Callback, buyer: object, data: object, receipt: R
 		},
 	});
 	// A function without a draft returns its decision in place of the data.
-	if (isNotProcessedYet(after)) checkEmptyPurchase(extras.run, after);
+	if (isNotProcessedYet(after)) checkEmptyPurchase(unlisted.run, after);
 	// Do not compare with `data`, since the function may have written to its buffers.
 	const before = context.gate.forGame(live.latest);
-	extras.onReturn((hasChangedOthers) => {
-		if (!hasChangedOthers && sameData(before, after)) checkEmptyPurchase(extras.run, returned);
-		else reportIgnoredCancel(extras.run, { by, returned, before, after }, hasChangedOthers);
+	unlisted.onReturn((hasChangedOthers) => {
+		if (!hasChangedOthers && sameData(before, after)) checkEmptyPurchase(unlisted.run, returned);
+		else reportIgnoredCancel(unlisted.run, { by, returned, before, after }, hasChangedOthers);
 	});
 	return after;
 }

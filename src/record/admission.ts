@@ -274,18 +274,18 @@ export function admissionOf(
 	value: unknown,
 	updatedTime: number | undefined,
 	rules: RecordRules,
-	known: AdmissionFacts,
+	facts: AdmissionFacts,
 ): Admission {
-	const { claim } = known;
+	const { claim } = facts;
 	const shape = shapeOf(value);
-	if (shape.kind === "other") return made(value, updatedTime, shape.reason, rules, known);
+	if (shape.kind === "other") return made(value, updatedTime, shape.reason, rules, facts);
 	if (shape.kind === "nothing") {
-		const admission = made(undefined, updatedTime, undefined, rules, known);
+		const admission = made(undefined, updatedTime, undefined, rules, facts);
 		return admission.keep === undefined
 			? { ...admission, record: withEarlyMessages(admission.record, shape.placeholder) }
 			: admission;
 	}
-	const settled = settleDecided(shape.record, known.decided);
+	const settled = settleDecided(shape.record, facts.decided);
 	// If the game set `importLegacy` after this record was created, add the fields that lock the old library out.
 	const record = withLegacyLockout(settled, rules.importLegacy);
 	const { Lock } = record;
@@ -294,7 +294,7 @@ export function admissionOf(
 	if (owner.verdict === "mine") return { keep: "mine", record };
 	if (claim !== undefined && record.Meta.ReleasedToken === claim.token) return { keep: "released" };
 	const { Migrations } = record.Meta;
-	const { anyFormat = false } = known;
+	const { anyFormat = false } = facts;
 	const format = anyFormat ? "same" : compareMigrations(Migrations, rules.migrations);
 	if (format === "outdated" || format === "mismatch") {
 		const orphan = owner.verdict === "orphan" ? owner.lock : undefined;
@@ -304,14 +304,14 @@ export function admissionOf(
 		const { lock, needsStoreTime = false, needsPresence = false } = owner;
 		return { keep: "held", lock, needsStoreTime, needsPresence, record };
 	}
-	if (owner.verdict === "orphan" && owner.lock.Token !== known.takeOrphan) {
+	if (owner.verdict === "orphan" && owner.lock.Token !== facts.takeOrphan) {
 		return { keep: "orphan", lock: owner.lock, record };
 	}
 	if (record.Pending !== undefined) return { keep: "pending", pending: record.Pending, updatedTime, record };
-	const free = withoutPointer(record, known);
+	const free = withoutPointer(record, facts);
 	if (free === undefined) return { keep: "pointer", pointer: record.Meta.PendingTransaction, record };
-	const { record: newest, took } = withTaken(free, owner, known.tail, rules.problemOf);
-	if (took?.isRefusedHere === true && known.sparesTail === true && !anyFormat)
+	const { record: newest, took } = withTaken(free, owner, facts.tail, rules.problemOf);
+	if (took?.isRefusedHere === true && facts.sparesTail === true && !anyFormat)
 		return { keep: "tail", lock: took.lock, reason: took.refusedTail!, record };
 	const { Migrations: names } = newest.Meta;
 	const newestFormat = anyFormat || names === Migrations ? format : compareMigrations(names, rules.migrations);

@@ -93,8 +93,8 @@ export class DataWarnings {
 		// Reuse an existing value, so that a `check` for a map accepts the extra field.
 		const [field, value] = next(defaults as Map<unknown, unknown>);
 		if (!typeIs(field, "string")) return;
-		const ran = noYield(() => check({ ...defaults, fieldOfLaterVersion: value }));
-		if (ran.ok && ran.value) return;
+		const result = noYield(() => check({ ...defaults, fieldOfLaterVersion: value }));
+		if (result.ok && result.value) return;
 		logWarning(
 			this.platform,
 			"strict_check",
@@ -142,7 +142,7 @@ export class DataWarnings {
 	private isChecked(data: object, field: string): boolean {
 		const { check } = this.options;
 		if (check === undefined) return false;
-		const ran = noYield(() => check({ ...data, [field]: () => {} }));
-		return !ran.ok || !ran.value;
+		const result = noYield(() => check({ ...data, [field]: () => {} }));
+		return !result.ok || !result.value;
 	}
 }

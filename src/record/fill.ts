@@ -22,7 +22,7 @@ function edited(fill: Fill, data: object, platform: Platform): object {
 }
 
 function runFill(fill: Fill, data: object, platform: Platform): CallResult<object> {
-	return runFunction(platform, { role: "lenient", by: fill, keeps: (ran) => ran.ok, mayWrite: true }, () =>
+	return runFunction(platform, { role: "lenient", by: fill, keeps: (result) => result.ok, mayWrite: true }, () =>
 		edited(fill, data, platform),
 	);
 }
@@ -45,13 +45,13 @@ function warnIfRestless(fill: Fill, once: object, platform: Platform): void {
 
 /** `data` after `fill`: the same table if that changes nothing. Errors: `migration_failed`. Does not yield. */
 export function filled(fill: Fill, data: object, platform: Platform): Result<object> {
-	const ran = runFill(fill, data, platform);
-	if (!ran.ok) {
-		const what = ran.yielded
+	const result = runFill(fill, data, platform);
+	if (!result.ok) {
+		const what = result.yielded
 			? "yielded, but it must not yield. Remove the call that waits"
-			: `threw: ${ran.message}`;
-		return err(new BatonError("migration_failed", `Baton: the option "fill" ${what}\n${ran.traceback}`));
+			: `threw: ${result.message}`;
+		return err(new BatonError("migration_failed", `Baton: the option "fill" ${what}\n${result.traceback}`));
 	}
-	if (platform.isStudio && ran.value !== data) warnIfRestless(fill, ran.value, platform);
-	return ok(ran.value);
+	if (platform.isStudio && result.value !== data) warnIfRestless(fill, result.value, platform);
+	return ok(result.value);
 }

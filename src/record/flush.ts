@@ -125,18 +125,18 @@ function onRecord(admitted: Admitted, request: FlushRequest): FlushDecision {
 	const { claim, updates, writer, lock, migrations } = request;
 	const { isSettled, took } = admitted;
 	const { Meta: meta } = admitted.record;
-	const lane = flushPositionOf(meta, writer, updates[0]?.number);
-	if ("floor" in lane) return { keep: "renumber", floor: lane.floor };
+	const position = flushPositionOf(meta, writer, updates[0]?.number);
+	if ("floor" in position) return { keep: "renumber", floor: position.floor };
 	const delivered = request.deliver(admitted.record);
 	if (!delivered.success) return { keep: "refused", problem: delivered.error };
 	const { data, taken } = delivered.value;
-	const after = applied(data, lane.above, updates);
+	const after = applied(data, position.above, updates);
 	const before = meta.Flushed?.[writer];
 	const closes = request.closes === true && before !== undefined;
 	const isClean = after.count === 0 && taken.isEmpty();
 	if (isClean && lock === undefined && !isSettled && took === undefined && !closes) return { keep: "clean", data };
 	const turn = lock !== undefined ? meta.Turn + 1 : meta.Turn;
-	const lanes = flushNumbersAfter(meta, {
+	const numbers = flushNumbersAfter(meta, {
 		writer,
 		stamp: after.count > 0 ? request.stamp : undefined,
 		closes,
@@ -151,8 +151,8 @@ function onRecord(admitted: Admitted, request: FlushRequest): FlushDecision {
 			Turn: turn,
 			Migrations: migrations,
 			ReleasedToken: undefined,
-			Flushed: lanes.Flushed,
-			FlushFloor: lanes.FlushFloor,
+			Flushed: numbers.Flushed,
+			FlushFloor: numbers.FlushFloor,
 		},
 	};
 	return { write: written, data: after.data, refused: after.refused, before, admitted };

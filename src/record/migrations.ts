@@ -87,19 +87,21 @@ export function runMigrations(
 		const { name, migrate } = migrations[index];
 		const before = current;
 		const outline = outlineOf(before, defaults);
-		const ran = noYield(() => settledValue(migrate(before)), cancel);
-		if (!ran.ok) {
-			const what = ran.yielded
+		const result = noYield(() => settledValue(migrate(before)), cancel);
+		if (!result.ok) {
+			const what = result.yielded
 				? "yielded, but a migration must not yield. Remove the call that waits"
-				: `threw: ${ran.message}`;
-			return err(new BatonError("migration_failed", `Baton: the migration "${name}" ${what}\n${ran.traceback}`));
+				: `threw: ${result.message}`;
+			return err(
+				new BatonError("migration_failed", `Baton: the migration "${name}" ${what}\n${result.traceback}`),
+			);
 		}
-		if (ran.value === undefined) {
+		if (result.value === undefined) {
 			return err(
 				new BatonError("migration_failed", `Baton: the migration "${name}" returned nothing; return the data`),
 			);
 		}
-		current = ran.value;
+		current = result.value;
 		for (const path of removedDefaults(current, outline, defaults) ?? [])
 			erased.push({ path, by: migrations[index], outline });
 	}

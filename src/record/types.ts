@@ -71,7 +71,7 @@ export interface StoredMeta {
 	readonly RefusedTransaction?: string;
 	/** The token of the last released lock, until another lock is taken or the data changes. */
 	readonly ReleasedToken?: string;
-	/** For a lockless record: the number of the last applied flush of each writer (see `lanes.ts`). */
+	/** For a lockless record: the number of the last applied flush of each writer (see `flushNumbers.ts`). */
 	readonly Flushed?: Readonly<Record<string, number>>;
 	readonly FlushFloor?: number;
 	/** Only in large records: the recent writes that count against the key's quota. */

@@ -45,20 +45,20 @@ export type LockLoss = Pick<Extract<Kept, { readonly keep: "lost" }>, "why" | "h
 export type WriteDecision = { readonly write: StoredRecord } | ({ readonly write?: undefined } & Kept);
 
 /**
- * The transform for every write under a session lock. It checks the lock, applies `body`, and then either raises the
+ * The transform for every write under a session lock. It checks the lock, applies `change`, and then either raises the
  * lock's sequence number or releases the lock.
  *
  * Safe to repeat or apply late: the stored lock must have this write's `Token` and `Turn` and a lower `Seq`, or be one
  * of the earlier locks in `adopts`. So it is applied once, never over a later write, and never in another session.
  */
-export function writeUnderLock(value: unknown, request: WriteRequest, body: RecordChange): WriteDecision {
+export function writeUnderLock(value: unknown, request: WriteRequest, change: RecordChange): WriteDecision {
 	const { token, turn, seq, time, presence, releases, adopts } = request;
-	const standing = writeStatusOf(value, request);
-	switch (standing.kind) {
+	const status = writeStatusOf(value, request);
+	switch (status.kind) {
 		case "lost":
-			return { keep: "lost", why: standing.why, holder: standing.holder, record: standing.record };
+			return { keep: "lost", why: status.why, holder: status.holder, record: status.record };
 		case "released":
-			return releases === true ? { keep: "mine" } : { keep: "lost", why: "unlocked", record: standing.record };
+			return releases === true ? { keep: "mine" } : { keep: "lost", why: "unlocked", record: status.record };
 		case "superseded":
 			return { keep: "superseded" };
 		case "mine":
@@ -67,11 +67,10 @@ export function writeUnderLock(value: unknown, request: WriteRequest, body: Reco
 			return releases === true ? { keep: "superseded" } : { keep: "mine", seq };
 		case "accept":
 		case "adopt": {
-			const changed = body(standing.record);
-			const storedSeq = standing.kind === "accept" ? standing.lock.Seq : undefined;
+			const changed = change(status.record);
+			const storedSeq = status.kind === "accept" ? status.lock.Seq : undefined;
 			if (typeIs(changed, "string")) return { keep: changed, seq: storedSeq };
-			const held =
-				standing.kind === "accept" ? standing.lock : { JobId: adopts!.jobId, Token: token, Turn: turn };
+			const held = status.kind === "accept" ? status.lock : { JobId: adopts!.jobId, Token: token, Turn: turn };
 			return {
 				write: {
 					...changed,

@@ -68,7 +68,7 @@ export class ConflictResolver<T extends object> {
 	}
 
 	/** Calls `attempt` until it succeeds. Yields. Errors: that of `pause`, or one that no retry can fix. */
-	public run<R>(attempt: (known: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
+	public run<R>(attempt: (facts: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
 		const result = this.tries(attempt);
 		this.takeover.stop();
 		return result;
@@ -83,25 +83,25 @@ export class ConflictResolver<T extends object> {
 		if (tookLegacy !== undefined) reportLegacyLock(this.context, this.request.key, tookLegacy);
 	}
 
-	private tries<R>(attempt: (known: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
+	private tries<R>(attempt: (facts: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
 		for (let tries = 1; ; tries++) {
-			let step = this.takeover.prepare();
+			let action = this.takeover.prepare();
 			let obstacle: Obstacle | undefined;
-			if (step === undefined) {
-				const known = this.knowledge();
-				const tried = attempt(known);
-				if (!tried.success) step = { again: tried.error, atOnce: false };
-				else if ("through" in tried.value) return ok(tried.value.through);
-				else if ("failed" in tried.value) step = tried.value;
+			if (action === undefined) {
+				const facts = this.knowledge();
+				const result = attempt(facts);
+				if (!result.success) action = { again: result.error, atOnce: false };
+				else if ("through" in result.value) return ok(result.value.through);
+				else if ("failed" in result.value) action = result.value;
 				else {
-					obstacle = tried.value.obstacle;
-					step = this.clear(obstacle, known);
+					obstacle = result.value.obstacle;
+					action = this.clear(obstacle, facts);
 				}
 			}
-			if ("failed" in step) return err(step.failed);
+			if ("failed" in action) return err(action.failed);
 			if (obstacle === undefined) this.takeover.onStoreFailed();
-			if (tries >= MAX_TRIES) return err(step.again);
-			const ended = this.request.pause(step.again, { obstacle, atOnce: step.atOnce });
+			if (tries >= MAX_TRIES) return err(action.again);
+			const ended = this.request.pause(action.again, { obstacle, atOnce: action.atOnce });
 			if (ended !== undefined) return err(ended);
 		}
 	}
@@ -145,7 +145,7 @@ export class ConflictResolver<T extends object> {
 		return this.request.purpose === "load" || this.request.purpose === "sweep";
 	}
 
-	private clear(obstacle: Obstacle, known: AttemptFacts): NextAction {
+	private clear(obstacle: Obstacle, facts: AttemptFacts): NextAction {
 		const { key, userIds } = this.request;
 		const { name } = this.context.store;
 		switch (obstacle.keep) {
@@ -172,7 +172,7 @@ export class ConflictResolver<T extends object> {
 			case "pending":
 				return this.undecided(obstacle.pending, obstacle.updatedTime);
 			case "pointer":
-				return this.traded(obstacle.pointer, known);
+				return this.traded(obstacle.pointer, facts);
 			case "outdated":
 			case "mismatch":
 				this.orphan = obstacle.orphan?.Token ?? this.orphan;
@@ -188,13 +188,13 @@ export class ConflictResolver<T extends object> {
 		const { context, request } = this;
 		const again = lockedElsewhere(context.store.name, request.key, lock, request.waitsForLock);
 		if (needsStoreTime && this.learnsTime()) return { again, atOnce: true };
-		const step = this.takeover.onHeld(lock, needsPresence);
+		const action = this.takeover.onHeld(lock, needsPresence);
 		if (lock.Tx === true && request.memory.locks.secondsOf(lock.Turn) >= (lock.Expires ?? COMMIT.lease)) {
 			const isNew = this.expiredTxTurn !== lock.Turn;
 			this.expiredTxTurn = lock.Turn;
 			if (isNew) return { again, atOnce: true };
 		}
-		return step;
+		return action;
 	}
 
 	/**

@@ -39,10 +39,10 @@ export function finishRecord<T extends object>(
 	const lock = shape.kind === "record" ? shape.record.Lock : undefined;
 	if (lock?.JobId !== jobId || lock.Tx === true) return true;
 	if (internalsOf(context.observer!).lives.watchOf(jobId).isBack(silentAt) !== false) return false;
-	const decide = (value: unknown, heldTime: number | undefined, known: AttemptFacts): Decision => {
+	const decide = (value: unknown, heldTime: number | undefined, facts: AttemptFacts): Decision => {
 		const now = shapeOf(value);
 		if (now.kind !== "record" || now.record.Lock?.JobId !== jobId) return {};
-		const admission = admissionOf(value, heldTime, gate.rules, { ...known, sparesTail: false });
+		const admission = admissionOf(value, heldTime, gate.rules, { ...facts, sparesTail: false });
 		invariant(admission.keep !== "mine" && admission.keep !== "released", "a sweep has no lock");
 		// Leave the lock if this server's `check` rejects the logged changes, since taking it would discard them. A
 		// server with another version of the game may accept them.
@@ -58,11 +58,11 @@ export function finishRecord<T extends object>(
 	// Any other number means that the holder may be running again and has renewed the lock.
 	const isCurrent = countsFor(tail?.N, lock) || countsFor(tail, lock) || lock.Seq === FENCED_SEQ;
 	const isUrgent = isWanted && tails.entry?.X !== undefined && isCurrent;
-	const life = isUrgent ? internalsOf(context.observer!).lives.watchOf(jobId) : undefined;
-	const stopWatching = life?.wait(() => {});
+	const detector = isUrgent ? internalsOf(context.observer!).lives.watchOf(jobId) : undefined;
+	const stopWatching = detector?.wait(() => {});
 	// Prove again that the holder has stopped. The sweep's proof is several seconds old, and a proof expires after 3 s.
-	const death = life?.verdict();
-	const proved = typeIs(death, "table") ? { ...evidenceOf(life!, death, lock), isSilentToo: true } : undefined;
+	const proof = detector?.verdict();
+	const proved = typeIs(proof, "table") ? { ...evidenceOf(detector!, proof, lock), isSilentToo: true } : undefined;
 	const resolver = new ConflictResolver(context, {
 		key,
 		purpose: "sweep",
@@ -71,9 +71,9 @@ export function finishRecord<T extends object>(
 		evidence: () => proved,
 		pause: (why, { atOnce }) => (atOnce && !context.isClosing && proved?.holds() !== false ? undefined : why),
 	});
-	if (life === undefined) resolver.takeover.allowExpired(lock, tails);
-	const freed = resolver.run<Decision>((known) => {
-		const transform = asTransform((value, heldTime) => decide(value, heldTime, known));
+	if (detector === undefined) resolver.takeover.allowExpired(lock, tails);
+	const freed = resolver.run<Decision>((facts) => {
+		const transform = asTransform((value, heldTime) => decide(value, heldTime, facts));
 		const answer = store.update(key, "caller", transform);
 		if (!answer.success) return answer;
 		const { report } = answer.value;

@@ -110,17 +110,18 @@ export class LockTakeover<T extends object> {
 		const again = lockedElsewhere(store.name, key, lock, waitsForLock);
 		this.stop();
 		if (lock.Presence === undefined || observer === undefined) return { again, atOnce: false };
-		const watch = this.server().lives.watchOf(lock.JobId);
+		const detector = this.server().lives.watchOf(lock.JobId);
 		const limit = watchDeadline?.(lock) ?? math.huge;
 		if (isExpired && limit !== "skip") {
 			const deadline = operation?.deadline ?? store.platform.clock() + PROOF.whole;
-			const tails = watch.tailsByAge(math.min(deadline, limit), operation);
+			const tails = detector.tailsByAge(math.min(deadline, limit), operation);
 			if (!tails.success) return { again: tails.error, atOnce: false };
 			if (tails.value === "cancelled") return { again, atOnce: true };
 			if (tails.value !== "alive") {
 				this.allowExpired(lock, tails.value);
 				const redo = this.takeoverOf(this.expired!.evidence).redo !== undefined ? "untried" : "absent";
-				if (nextStep({ taker: this.taker, redo, canProve: lock.Presence }) === "prove") this.prove(lock, watch);
+				if (nextStep({ taker: this.taker, redo, canProve: lock.Presence }) === "prove")
+					this.prove(lock, detector);
 				return { again, atOnce: true };
 			}
 			// The holder is running, so a failed load there may have left this lock behind. An inbox hint makes the
@@ -128,7 +129,7 @@ export class LockTakeover<T extends object> {
 			if (asksHolder !== true)
 				store.platform.task.spawn(() => observer.hint(store.place, key, lock.JobId, lock.Token, false));
 		}
-		return { again: watch.failure ?? again, atOnce: false };
+		return { again: detector.failure ?? again, atOnce: false };
 	}
 
 	/** Lets the next tries take `lock` if it has expired, until its holder sends a heartbeat again. Does not yield. */
@@ -174,15 +175,15 @@ export class LockTakeover<T extends object> {
 	}
 
 	/** Waits for a proof that the holder of an expired lock has stopped. Yields for up to 15 s. */
-	private prove(lock: StoredLock, watch: CrashDetector): void {
+	private prove(lock: StoredLock, detector: CrashDetector): void {
 		const { operation } = this.request;
-		const stop = watch.wait(() => {});
+		const stop = detector.wait(() => {});
 		// Wait up to 15 s, less the time by which the operation is already past its deadline (rule T4.6).
-		const death = watch.verdict(PROOF.whole + math.min(0, operation?.left() ?? 0), operation);
-		if (death === "alive") this.stop();
-		if (death === "alive" || !isFresh(death, this.context.store.platform.clock())) return stop();
+		const proof = detector.verdict(PROOF.whole + math.min(0, operation?.left() ?? 0), operation);
+		if (proof === "alive") this.stop();
+		if (proof === "alive" || !isFresh(proof, this.context.store.platform.clock())) return stop();
 		this.stop();
-		this.expired = { evidence: { ...evidenceOf(watch, death, lock), isSilentToo: true }, stop };
+		this.expired = { evidence: { ...evidenceOf(detector, proof, lock), isSilentToo: true }, stop };
 	}
 
 	/**

@@ -26,7 +26,7 @@ export interface RestoreRequest {
 	/** Applies waiting messages, if the caller knows them. Pure. */
 	readonly deliver?: (record: StoredRecord) => StoredRecord;
 	/** Repeats `attempt` in a `ConflictResolver`. The caller decides how long to wait for a lock, and when to take it. Yields. */
-	readonly whenFree: (attempt: (known: AttemptFacts) => Result<AttemptResult<Restored>>) => Result<Restored>;
+	readonly whenFree: (attempt: (facts: AttemptFacts) => Result<AttemptResult<Restored>>) => Result<Restored>;
 }
 
 /** What a restore has done. */
@@ -84,7 +84,7 @@ function decide(
 	heldTime: number | undefined,
 	{ snapshot, id, deliver }: RestoreRequest,
 	rules: RecordRules,
-	known: AdmissionFacts,
+	facts: AdmissionFacts,
 ): Decision {
 	const shape = shapeOf(value);
 	if (shape.kind === "record" && shape.record.Meta.RestoreIds?.includes(id) === true) {
@@ -100,7 +100,7 @@ function decide(
 		value,
 		heldTime,
 		{ ...rules, upgradeImported: undefined, checkImported: undefined },
-		{ ...known, anyFormat: true },
+		{ ...facts, anyFormat: true },
 	);
 	if (admission.keep === "invalid") return over(snapshot.record);
 	invariant(admission.keep !== "mine" && admission.keep !== "released", "a restore takes no lock");
@@ -116,12 +116,12 @@ function decide(
 export function restore({ store, gate }: RepairContext, request: RestoreRequest): Result<Restored> {
 	const { key, snapshot, userIds, whenFree } = request;
 	const written = new PossibleWrite<Restored>();
-	const attempt = (known: AttemptFacts, operation: Operation): Result<AttemptResult<Restored>> => {
+	const attempt = (facts: AttemptFacts, operation: Operation): Result<AttemptResult<Restored>> => {
 		const transform: Transform<Decision> = (value, info) => {
 			// If the record was overwritten or deleted, so were its user ids and metadata. Restore them too.
 			const tags = shapeOf(value).kind === "record" ? info : { ...snapshot.info, updatedTime: info?.updatedTime };
 			const change = asTransform(
-				(stored, heldTime) => decide(stored, heldTime, request, gate.rules, { ...known, keyInfo: info }),
+				(stored, heldTime) => decide(stored, heldTime, request, gate.rules, { ...facts, keyInfo: info }),
 				userIds,
 			)(value, tags);
 			if (change.report.write !== undefined) written.note(change.report.restored, info);
@@ -134,5 +134,5 @@ export function restore({ store, gate }: RepairContext, request: RestoreRequest)
 		return ok({ through: report.restored.isRepeated ? (written.decided ?? report.restored) : report.restored });
 	};
 	// The operation blocks late runs of the transform, which would undo progress made since.
-	return new Operation(store.platform).run((operation) => whenFree((known) => attempt(known, operation)));
+	return new Operation(store.platform).run((operation) => whenFree((facts) => attempt(facts, operation)));
 }

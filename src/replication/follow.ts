@@ -18,7 +18,7 @@ export type ReportProblem = (key: string, problem: string) => void;
  */
 export function followProfiles<T extends object>(
 	driver: DataDriver<T>,
-	complain: ReportProblem,
+	report: ReportProblem,
 	begin: (player: Player, profile: Profile<T>) => () => void,
 ): void {
 	const { players } = driver.platform;
@@ -30,7 +30,7 @@ export function followProfiles<T extends object>(
 			// A user who rejoins quickly gets the same profile, with a new Player instance.
 			if (profile.player !== player) return;
 			const [isOk, problem] = pcall(show);
-			if (!isOk) complain(profile.key, errorText(problem));
+			if (!isOk) report(profile.key, errorText(problem));
 		};
 		stops.set(player, OpenProfile.watch(profile, showNow));
 		showNow();

@@ -30,13 +30,13 @@ export function leaderstats<T extends object>(
 	checkCall("leaderstats", driver, options, { order: mustBe("a list of names", (value) => typeIs(value, "table")) });
 	const names = namesInOrder(stats, options.order ?? []);
 	const { platform } = driver;
-	const complain = warningOfFailures(driver, "leaderstats");
+	const report = warningOfFailures(driver, "leaderstats");
 	const tellReplaced = warningOnce(
 		driver,
 		"leaderstat_replaced",
 		(key) => `leaderstats replaced one of your game's own instances for "${key}"`,
 	);
-	followProfiles(driver, complain, (player, profile) => {
+	followProfiles(driver, report, (player, profile) => {
 		const own = new Map<string, ShownStat>();
 		// Avoid allocations on each change: create the closures once, and pass their result through `picked`.
 		let picked: number | string;
@@ -44,11 +44,11 @@ export function leaderstats<T extends object>(
 			picked = stats[name](profile.data);
 		});
 		const show = (name: string, index: number): void => {
-			const ran = noYield(picks[index], platform.task.cancel);
-			if (!ran.ok) return complain(profile.key, `the function of "${name}" failed: ${ran.message}`);
+			const result = noYield(picks[index], platform.task.cancel);
+			if (!result.ok) return report(profile.key, `the function of "${name}" failed: ${result.message}`);
 			const kind = typeOf(picked);
 			if (kind !== "number" && kind !== "string")
-				return complain(profile.key, `the function of "${name}" must return a number or a string, not ${kind}`);
+				return report(profile.key, `the function of "${name}" must return a number or a string, not ${kind}`);
 			if (own.get(name)?.change(picked) === true) return;
 			const stat = showStat(player, name, picked, names.size() - index);
 			own.set(name, stat);

@@ -116,11 +116,11 @@ export class Replicator<T extends object> {
 		// Share one `noYield` call, which costs more than most sends.
 		runRestartable(this.driver.platform.task, () => {
 			while (done < scheduled.size()) {
-				const ran = noYield(sendRest, this.driver.platform.task.cancel);
-				if (ran.ok) break;
+				const result = noYield(sendRest, this.driver.platform.task.cancel);
+				if (result.ok) break;
 				this.complain(
 					scheduled[done - 1].profile.key,
-					this.isPicking ? `pick failed: ${ran.message}` : ran.message,
+					this.isPicking ? `pick failed: ${result.message}` : result.message,
 				);
 				this.isPicking = false;
 			}
@@ -172,11 +172,11 @@ export class Replicator<T extends object> {
 		const view = this.validated(picked, stream);
 		if (!typeIs(view, "string")) return view;
 
-		const mending = new ViewRepair();
-		const mended = mending.mend(picked, stream.sent, ROOT);
+		const repair = new ViewRepair();
+		const mended = repair.mend(picked, stream.sent, ROOT);
 		if (mended === undefined) return view;
 		this.hasMended = true;
-		for (const problem of mending.problems) this.tellLeftOut(key, problem);
+		for (const problem of repair.problems) this.tellLeftOut(key, problem);
 		return this.validated(mended as object, stream);
 	}
 

@@ -35,7 +35,7 @@ export interface CommitHost<T extends object> {
 	dispatch(event: SessionEvent): void;
 	reserveError(): BatonError | undefined;
 	closedError(): BatonError | undefined;
-	lose(lost: LockLoss): BatonError;
+	lose(loss: LockLoss): BatonError;
 }
 
 /**
@@ -226,13 +226,13 @@ export class SessionCommits<T extends object> {
 		// have released it.
 		if (!isHeld(this.session.state)) return this.whyLeft();
 		if (!found.success) return found.error;
-		const standing = writeStatusOf(found.value?.value, this.session.writes.sequence.nextId());
-		return standing.kind === "lost" ? this.lose(standing) : undefined;
+		const status = writeStatusOf(found.value?.value, this.session.writes.sequence.nextId());
+		return status.kind === "lost" ? this.lose(status) : undefined;
 	}
 
 	/** Ends the session, because a step has found that its lock is lost. Returns the resulting error. */
-	public lose(lost: LockLoss): BatonError {
-		return this.session.lose(lost);
+	public lose(loss: LockLoss): BatonError {
+		return this.session.lose(loss);
 	}
 
 	/** Records that the commit has durably stored `data` and the transaction ids `ids` for this session. */

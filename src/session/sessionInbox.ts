@@ -29,7 +29,7 @@ export interface InboxHost<T extends object> {
 	 * version no longer wait for a commit.
 	 */
 	saveFrom?: number;
-	lose(lost: LockLoss): BatonError;
+	lose(loss: LockLoss): BatonError;
 }
 
 /**
@@ -140,10 +140,10 @@ export class SessionInbox<T extends object> {
 		const id = this.sequence.nextId();
 		const found = host.context.store.readSparing(host.profile.key, "caller");
 		if (!found.success || hasEnded(host.state)) return found;
-		const standing = writeStatusOf(found.value?.value, id);
+		const status = writeStatusOf(found.value?.value, id);
 		// If another server holds the lock, the messages are for that server.
-		if (standing.kind !== "lost") this.receive(standing.record.Meta.Inbox);
-		else if (standing.why === "gone" || standing.why === "restored") host.lose(standing);
+		if (status.kind !== "lost") this.receive(status.record.Meta.Inbox);
+		else if (status.why === "gone" || status.why === "restored") host.lose(status);
 		return found;
 	}
 }

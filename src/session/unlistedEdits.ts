@@ -17,7 +17,7 @@ import { SessionCommits } from "./sessionCommits";
 
 /**
  * A session that the function of a trade or transaction has edited, although it was not passed to that call. It joins
- * the commit as a guest (rule E24).
+ * the commit anyway (rule E24).
  */
 export interface UnlistedSession {
 	readonly side: SessionCommits<object>;
@@ -44,9 +44,13 @@ export interface CommitFunction {
 /**
  * Finds the changes that a commit's function makes in place to drop-in profiles. It is called before the function, and
  * `listed` are the commit's own sessions. The callback that it returns is called after the function, and adds the
- * changes of all other drop-in profiles to `extras`. Neither yields.
+ * changes of all other drop-in profiles to `unlisted`. Neither yields.
  */
-export type TableWatch = (extras: UnlistedEdits, listed: ReadonlyArray<object>, decider: CommitFunction) => () => void;
+export type TableWatch = (
+	unlisted: UnlistedEdits,
+	listed: ReadonlyArray<object>,
+	commitFunction: CommitFunction,
+) => () => void;
 
 export const tableWatchOf = perPlatform((): { watch?: TableWatch } => ({}));
 
@@ -89,16 +93,16 @@ export class UnlistedEdits {
 	 * changes. Afterwards, keep those changes with {@link collect} and {@link join}, or discard them with
 	 * {@link undoLast}.
 	 */
-	public decide<R>(listed: ReadonlyArray<object>, decider: CommitFunction, change: () => R): CallResult<R> {
+	public decide<R>(listed: ReadonlyArray<object>, commitFunction: CommitFunction, change: () => R): CallResult<R> {
 		const { platform } = this;
 		this.steps = [];
 		this.checks = [];
-		const afterWatch = tableWatchOf(platform).watch?.(this, listed, decider);
+		const afterWatch = tableWatchOf(platform).watch?.(this, listed, commitFunction);
 		for (const { show, data } of this.guests) show?.(data);
 		let run!: CommitRun;
 		this.undos.push(() => (run.failure = "undone"));
 		const undosBefore = this.undos.size();
-		const { by, mode, isProduct } = decider;
+		const { by, mode, isProduct } = commitFunction;
 		const keeps = (): boolean => {
 			// While the function ran, `profile.data` showed its edits to profiles outside `listed`. Show their previous
 			// data again, since other code must not see those edits before it sees the commit's outcome.
@@ -107,16 +111,16 @@ export class UnlistedEdits {
 			// The run keeps its edits even after a throw, because `undos` rolls them back.
 			return true;
 		};
-		const ran = runFunction(platform, { role: isProduct ? "product" : "commit", by, mode, keeps }, () => {
+		const result = runFunction(platform, { role: isProduct ? "product" : "commit", by, mode, keeps }, () => {
 			run = this.run = currentRun();
 			run.extras = this;
 			run.coversDropIns = true;
 			return resultOf(by, change());
 		});
 		this.hasChangedOthers = this.undos.size() > undosBefore;
-		if (!ran.ok || run.rejection !== undefined) return ran;
+		if (!result.ok || run.rejection !== undefined) return result;
 		const checked = noYield(() => this.checks.forEach((check) => check(this.hasChangedOthers)));
-		return checked.ok ? ran : checked;
+		return checked.ok ? result : checked;
 	}
 
 	/**
@@ -147,19 +151,19 @@ export class UnlistedEdits {
 	 * Returns true if the session's driver stores transaction outcomes in the same store as this commit, so that it can
 	 * take part.
 	 */
-	public accepts(side: SessionCommits<object>): boolean {
-		return side.context.markers === this.markers;
+	public accepts(commits: SessionCommits<object>): boolean {
+		return commits.context.markers === this.markers;
 	}
 
-	public guestOf(side: SessionCommits<object>): UnlistedSession | undefined {
-		return this.guests.find((guest) => guest.side === side);
+	public guestOf(commits: SessionCommits<object>): UnlistedSession | undefined {
+		return this.guests.find((session) => session.side === commits);
 	}
 
 	/** Adds an unlisted session to the commit, which will store `data` for it. */
 	public stage(side: SessionCommits<object>, data: object, show?: UnlistedSession["show"]): void {
 		const { guests } = this;
 		const base = this.guestOf(side)?.base ?? side.live.latest;
-		this.guests = [...guests.filter((guest) => guest.side !== side), { side, base, data, show }];
+		this.guests = [...guests.filter((session) => session.side !== side), { side, base, data, show }];
 		this.onUndo(() => (this.guests = guests));
 		this.run.hasStrictDriver ||= side.context.gate.isStrict;
 		show?.(data);
@@ -243,7 +247,7 @@ export class UnlistedEdits {
 	 */
 	public hand(): void {
 		this.undos = [];
-		for (const side of this.reserved) side.setPhase("frozen");
+		for (const commits of this.reserved) commits.setPhase("frozen");
 	}
 
 	/**
@@ -266,7 +270,7 @@ export class UnlistedEdits {
 		this.undoAll();
 		const [reserved, tell] = [this.reserved, this.postpone()];
 		this.reserved = [];
-		for (const side of reserved) side.unreserve();
+		for (const commits of reserved) commits.unreserve();
 		tell(isStored);
 	}
 }
@@ -275,10 +279,10 @@ interface CommitRun extends FunctionRun {
 	extras?: UnlistedEdits;
 }
 
-const hasExtras = (run: CommitRun): boolean => run.extras !== undefined;
+const hasUnlistedEdits = (run: CommitRun): boolean => run.extras !== undefined;
 
 /** Returns the `UnlistedEdits` of the commit whose function is running, if any. */
 export function unlistedEditsOf(platform: Platform): UnlistedEdits | undefined {
-	const run: CommitRun | undefined = findRun(running.run, hasExtras);
+	const run: CommitRun | undefined = findRun(running.run, hasUnlistedEdits);
 	return run?.platform === platform ? run.extras : undefined;
 }

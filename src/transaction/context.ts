@@ -143,10 +143,10 @@ export class Staging implements TransactionContext {
 			return ok && !isOverwritten;
 		};
 		// The transaction's own guard against yields does not cover an async function, which runs in another thread.
-		const ran = runFunction(platform, { role: "edit", by: edit.change, keeps }, () =>
+		const result = runFunction(platform, { role: "edit", by: edit.change, keeps }, () =>
 			editedTogether(edit, [before], owners, call, platform),
 		);
-		const changed = valueOf(ran, "the function given to ctx.edit", 3);
+		const changed = valueOf(result, "the function given to ctx.edit", 3);
 		if (isOverwritten) error(`Baton: "${key}" was changed inside its own ctx.edit; write to the draft`, 2);
 		if (!participant.isLockless) joined?.linger(this.stagedOf(participant));
 		if (changed === false) this.isCancelled = true;
@@ -193,7 +193,7 @@ export class Staging implements TransactionContext {
 	 * Calls the transaction's function and returns its result. Reports if it seems to have returned early without
 	 * returning false, which commits instead of cancelling.
 	 */
-	public run(extras: UnlistedEdits): unknown {
+	public run(unlisted: UnlistedEdits): unknown {
 		const { process } = this;
 		if (copiesArgument(process))
 			error(
@@ -204,13 +204,13 @@ export class Staging implements TransactionContext {
 		// Start here, since the draft of a `ctx.edit` or `ctx.set` inside another edit closes with that edit.
 		for (const each of this.participants) this.watchReads(each, each.context.gate.forGame(each.data()));
 		const returned: unknown = resultOf(process, process(this));
-		extras.onReturn((hasChangedOthers) => {
+		unlisted.onReturn((hasChangedOthers) => {
 			if (returned === false || this.isCancelled || this.refused !== undefined) return;
 			const before = this.participants.map((each) => each.data());
 			const after = this.result(false).map(({ data }) => data);
 			const deed = { returned, before, after, hasChangedOthers, hasSent: !this.sends.isEmpty() };
-			if (reportEarlyReturn(extras.run, deed, this.hasWholeEdit ? 0 : 1)) return;
-			if (this.ignoredCancel !== undefined) reportMistake(extras.run, this.ignoredCancel, false);
+			if (reportEarlyReturn(unlisted.run, deed, this.hasWholeEdit ? 0 : 1)) return;
+			if (this.ignoredCancel !== undefined) reportMistake(unlisted.run, this.ignoredCancel, false);
 		});
 		return returned;
 	}

@@ -27,8 +27,8 @@ export function positional<T extends object>(
 			3,
 		);
 	for (const profile of typeIs(profiles, "table") ? profiles : []) {
-		const side = profile instanceof LocklessHandle ? profile.shared : OpenProfile.commitsOf(profile);
-		if (side?.context.store !== store) {
+		const commits = profile instanceof LocklessHandle ? profile.shared : OpenProfile.commitsOf(profile);
+		if (commits?.context.store !== store) {
 			error("Baton: driver.transaction takes profiles of this driver; use transaction for others", 3);
 		}
 	}

@@ -96,9 +96,9 @@ export class SharedCommit {
 		const { participants, settings, process } = member;
 		const { once } = settings;
 		for (const view of member.lockless) {
-			const share = this.shares.find(({ participant }) => participant.profile === view.profile);
-			if (once !== undefined && share?.names?.includes(once) === true) return COMMITTED;
-			view.staged = share?.data;
+			const part = this.shares.find(({ participant }) => participant.profile === view.profile);
+			if (once !== undefined && part?.names?.includes(once) === true) return COMMITTED;
+			view.staged = part?.data;
 		}
 		invariant(!member.hasRun || settings.rerun, "a function runs again only with the option rerun (rule 6.8)");
 		member.hasRun = true;
@@ -143,11 +143,11 @@ export class SharedCommit {
 
 	private merge({ participant: own, data }: CommitPart, added: ReadonlyArray<string>): void {
 		const participant = this.keys.find(({ profile }) => profile === own.profile) ?? own;
-		const index = this.shares.findIndex((share) => share.participant === participant);
+		const index = this.shares.findIndex((part) => part.participant === participant);
 		const names = index === -1 ? added : [...this.shares[index].names!, ...added];
-		const share: CommitPart = { participant, data, names, isStamped: !names.isEmpty() };
-		if (index === -1) this.shares.push(share);
-		else this.shares[index] = share;
+		const part: CommitPart = { participant, data, names, isStamped: !names.isEmpty() };
+		if (index === -1) this.shares.push(part);
+		else this.shares[index] = part;
 	}
 
 	private commit(): void {

@@ -105,12 +105,12 @@ export function trade<T extends object>(
 	if (a === b) return err(sameProfile(a));
 	const { platform } = a.context.store;
 	noteCallSite(mutate);
-	const extras = new UnlistedEdits(platform, a.context.markers);
+	const unlisted = new UnlistedEdits(platform, a.context.markers);
 	const owners = [profileA, profileB].map((profile) => OpenProfile.ownerOf(profile));
 	const start = (): Result<TransactionOutcome> => {
 		const began = platform.clock();
 		const result = whileReserved(platform, [a, b], busy, () =>
-			withUnlistedEdits(extras, () => tradeReserved(a, b, forPair(mutate, owners, platform), id, extras)),
+			withUnlistedEdits(unlisted, () => tradeReserved(a, b, forPair(mutate, owners, platform), id, unlisted)),
 		);
 		a.context.metric("trade.seconds", platform.clock() - began, { outcome: outcomeTag(result) });
 		return result;
@@ -137,7 +137,7 @@ function tradeReserved<T extends object>(
 	b: SessionCommits<T>,
 	mutate: (dataA: DeepReadonly<T>, dataB: DeepReadonly<T>) => TradeChange<T>,
 	id: string,
-	extras: UnlistedEdits,
+	unlisted: UnlistedEdits,
 ): Result<TransactionOutcome> {
 	if ([a, b].some((profile) => profile.ids.includes(id))) return ok("committed");
 	const congested = awaitStart(a.context.store.platform, [a, b]);
@@ -145,10 +145,10 @@ function tradeReserved<T extends object>(
 	const { context } = a;
 	const backlog = backlogOf(context.store.platform);
 	if (backlog.isStuck()) return err(behindStuck(a));
-	const change = whileDeciding(extras, [a, b], { what: "a trade's function", by: mutate, mode: context.gate }, () =>
+	const change = whileDeciding(unlisted, [a, b], { what: "a trade's function", by: mutate, mode: context.gate }, () =>
 		mutate(context.gate.forGame(a.live.latest), context.gate.forGame(b.live.latest)),
 	);
-	if (extras.run.rejection !== undefined) return err(off([a, b], extras.run.rejection));
+	if (unlisted.run.rejection !== undefined) return err(off([a, b], unlisted.run.rejection));
 	if (change === false) return ok("cancelled");
 	if (!typeIs(change, "table"))
 		error(
@@ -174,19 +174,19 @@ function tradeReserved<T extends object>(
 		context.gate.bytesOf(participants[0].outcome),
 		context.gate.bytesOf(participants[1].outcome),
 	);
-	const refused = tooLarge ?? extras.collect();
+	const refused = tooLarge ?? unlisted.collect();
 	if (refused !== undefined) return err(off([a, b], refused));
-	const taken = extras.join();
+	const taken = unlisted.join();
 	if (taken !== undefined) return err(busy(taken));
 	const trading = { context, id, pointer, participants, commit: new Commit(context.store.platform) };
-	const byMarker = coordinatorOf(trading, guid, extras);
+	const byMarker = coordinatorOf(trading, guid, unlisted);
 	// A transaction marker decides a trade in two rounds of writes, and a journal in four. Other changes on the server
 	// wait for the trade, so use a marker if the server is busy with other commits.
 	const isHurried = (congested.value || backlog.isBlocked()) && byMarker.sizeProblem() === undefined;
-	if (!isHurried && !extras.needsMarker() && !isTooLargeForJournal(trading)) {
+	if (!isHurried && !unlisted.needsMarker() && !isTooLargeForJournal(trading)) {
 		const throttled = byMarker.roomProblem();
 		if (throttled !== undefined) return err(off([a, b], throttled));
-		extras.hand();
+		unlisted.hand();
 		return unlessReplayable(trading.commit, [a, b], run(trading), "trade");
 	}
 	const result = byMarker.run();
@@ -206,7 +206,7 @@ function isTooLargeForJournal<T extends object>({ context, participants }: Runni
 function coordinatorOf<T extends object>(
 	{ context, id, participants }: RunningTrade<T>,
 	guid: string,
-	extras: UnlistedEdits,
+	unlisted: UnlistedEdits,
 ): Coordinator {
 	const shares = participants.map(({ profile, outcome }) => ({
 		participant: new SessionParticipant(profile, profile),
@@ -214,7 +214,7 @@ function coordinatorOf<T extends object>(
 		names: [id],
 		isStamped: true,
 	}));
-	return new Coordinator(context.store.platform, { id: guid, retry: context.retry }, shares, extras);
+	return new Coordinator(context.store.platform, { id: guid, retry: context.retry }, shares, unlisted);
 }
 
 function sizeProblem<T extends object>(
@@ -233,10 +233,10 @@ function sizeProblem<T extends object>(
 }
 
 /** Stores a trade through a journal: creates it, prepares both records, decides, settles both, and removes it. */
-function run<T extends object>(trading: RunningTrade<T>): Result<TransactionOutcome> {
-	const { context, participants, commit } = trading;
+function run<T extends object>(running: RunningTrade<T>): Result<TransactionOutcome> {
+	const { context, participants, commit } = running;
 	const profiles = participants.map(({ profile }) => profile);
-	commit.begin(participants.map(({ profile, outcome }) => [profile.live, outcome, [trading.id]]));
+	commit.begin(participants.map(({ profile, outcome }) => [profile.live, outcome, [running.id]]));
 	for (const profile of profiles) profile.awaitTurn();
 	// Either session may have lost its lock or begun to close while waiting.
 	const closed = profiles[0].leftError() ?? profiles[1].leftError();
@@ -250,11 +250,11 @@ function run<T extends object>(trading: RunningTrade<T>): Result<TransactionOutc
 	const ending = runTwoPhase(
 		context.store.platform,
 		commit,
-		tradeDecision(trading),
-		participants.map((participant) => shareOf(trading, participant)),
+		tradeDecision(running),
+		participants.map((participant) => shareOf(running, participant)),
 	);
 	if (ending.kind === "refused") return err(off(profiles, ending.problem));
-	if (ending.kind === "unknown") return pending(trading, ending.cause);
+	if (ending.kind === "unknown") return pending(running, ending.cause);
 	const { outcome, problem } = ending;
 	// Edits made since the trade began can be saved only after its outcome is in the record. So if there are any, retry
 	// each write of the outcome that failed. Such a write retries by itself only if the edits were already there when
@@ -262,10 +262,10 @@ function run<T extends object>(trading: RunningTrade<T>): Result<TransactionOutc
 	if (commit.hasEditsOnTop()) {
 		runAll(
 			context.store.platform,
-			unsettledOf(trading).map((participant) => () => shareOf(trading, participant).settle(outcome)),
+			unsettledOf(running).map((participant) => () => shareOf(running, participant).settle(outcome)),
 		);
 	}
-	finish(trading, unsettledOf(trading));
+	finish(running, unsettledOf(running));
 	const isCommitted = outcome === "committed" || participants.some((each) => each.isDuplicate);
 	return isCommitted ? ok("committed") : err(off(profiles, problem));
 }
@@ -293,12 +293,12 @@ function shareOf<T extends object>(
 }
 
 /** Ends the sessions whose records did not get the trade's outcome, and removes the journal once no record needs it. */
-function finish<T extends object>(trading: RunningTrade<T>, open: ReadonlyArray<TradeParticipant<T>>): void {
-	const { context, pointer } = trading;
+function finish<T extends object>(running: RunningTrade<T>, open: ReadonlyArray<TradeParticipant<T>>): void {
+	const { context, pointer } = running;
 	for (const { profile } of open) profile.bar();
-	for (const { profile } of trading.participants) profile.finish(trading.commit);
+	for (const { profile } of running.participants) profile.finish(running.commit);
 	if (open.isEmpty()) removeJournal(context.store, pointer.Key);
-	else clearUpLater(trading, open);
+	else clearUpLater(running, open);
 }
 
 /**
@@ -317,10 +317,10 @@ function clearUpLater<T extends object>(
 	});
 }
 
-function pending<T extends object>(trading: RunningTrade<T>, cause: BatonError): Result<TransactionOutcome> {
-	trading.context.trades.noteUnanswered();
-	finish(trading, trading.participants);
-	const profiles = trading.participants.map(({ profile }) => profile);
+function pending<T extends object>(running: RunningTrade<T>, cause: BatonError): Result<TransactionOutcome> {
+	running.context.trades.noteUnanswered();
+	finish(running, running.participants);
+	const profiles = running.participants.map(({ profile }) => profile);
 	return err(undecided(profiles, cause, "trade"));
 }
 

@@ -33,8 +33,8 @@ export interface RunningTrade<T extends object> {
 const OPENINGS = quickFor(COMMIT.write);
 
 /** Returns the functions with which `runTwoPhase` creates, commits or aborts a trade's journal. */
-export function tradeDecision<T extends object>(trading: RunningTrade<T>): DecisionRecord {
-	const first = journalOf(trading);
+export function tradeDecision<T extends object>(trade: RunningTrade<T>): DecisionRecord {
+	const first = journalOf(trade);
 	let [last, tries] = [first, 0];
 	const nextTry = (): Journal => {
 		tries += 1;
@@ -42,15 +42,15 @@ export function tradeDecision<T extends object>(trading: RunningTrade<T>): Decis
 		return last;
 	};
 	return {
-		open: () => open(trading, nextTry),
-		commit: () => commit(trading, last),
-		abort: () => abort(trading),
+		open: () => open(trade, nextTry),
+		commit: () => commit(trade, last),
+		abort: () => abort(trade),
 	};
 }
 
-function open<T extends object>(trading: RunningTrade<T>, nextTry: () => Journal): BatonError | undefined {
-	const { context, pointer, participants } = trading;
-	const created = trading.commit.insist(() =>
+function open<T extends object>(trade: RunningTrade<T>, nextTry: () => Journal): BatonError | undefined {
+	const { context, pointer, participants } = trade;
+	const created = trade.commit.insist(() =>
 		retried(context.store.platform, OPENINGS, () => {
 			const journal = nextTry();
 			return tryJournal(context.store, pointer.Key, (value) => createJournal(value, journal));
@@ -64,7 +64,7 @@ function open<T extends object>(trading: RunningTrade<T>, nextTry: () => Journal
 	}
 	const cut = participants.find((participant) => participant.isCut());
 	if (cut === undefined) return undefined;
-	trading.commit.undo();
+	trade.commit.undo();
 	removeJournal(context.store, pointer.Key);
 	return tradeError(
 		"released",
@@ -73,24 +73,24 @@ function open<T extends object>(trading: RunningTrade<T>, nextTry: () => Journal
 	);
 }
 
-function commit<T extends object>(trading: RunningTrade<T>, made: Journal): Result<TxOutcome> {
-	const { participants } = trading;
-	const decided = trading.commit.insist(() => decide(trading, (value) => commitJournal(value, made)));
+function commit<T extends object>(trade: RunningTrade<T>, made: Journal): Result<TxOutcome> {
+	const { participants } = trade;
+	const decided = trade.commit.insist(() => decide(trade, (value) => commitJournal(value, made)));
 	if (!decided.success) return decided;
 	const decision = decided.value;
 	if (decision.write === undefined && decision.keep === "missing") {
 		const gone = tradeError("roblox", participants[0].profile, "its journal is missing");
-		return hasCommitted(trading) ? ok("committed") : err(gone);
+		return hasCommitted(trade) ? ok("committed") : err(gone);
 	}
 	const { State } = decision.write ?? decision.journal;
 	return ok(State === "Committed" ? "committed" : "aborted");
 }
 
 /** Stores the abort in the journal before any record is settled, since a failed prepare may still have been applied. */
-function abort<T extends object>(trading: RunningTrade<T>): Result<TxOutcome> {
-	const decided = trading.commit.insist(
-		() => decide(trading, (value) => decideJournal(value, trading.pointer.Token, "Aborted")),
-		() => trading.commit.hasEditsOnTop(),
+function abort<T extends object>(trade: RunningTrade<T>): Result<TxOutcome> {
+	const decided = trade.commit.insist(
+		() => decide(trade, (value) => decideJournal(value, trade.pointer.Token, "Aborted")),
+		() => trade.commit.hasEditsOnTop(),
 	);
 	return decided.success ? ok("aborted") : decided;
 }

@@ -79,11 +79,11 @@ export function firstProblem(
 	steps: ReadonlyArray<() => BatonError | undefined>,
 ): BatonError | undefined {
 	let problem: BatonError | undefined;
-	const onEnd = (ending: BodyResult<BatonError | undefined>): void => {
-		if (!ending.ok && isBroken(ending.thrown)) reportBug(platform, ending.thrown);
-		problem ??= ending.ok
-			? ending.value
-			: new BatonError("aborted", `Baton: a step of the commit threw: ${ending.thrown}`);
+	const onEnd = (result: BodyResult<BatonError | undefined>): void => {
+		if (!result.ok && isBroken(result.thrown)) reportBug(platform, result.thrown);
+		problem ??= result.ok
+			? result.value
+			: new BatonError("aborted", `Baton: a step of the commit threw: ${result.thrown}`);
 		if (problem !== undefined) commit.undo();
 	};
 	runAll(

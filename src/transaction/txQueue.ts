@@ -35,12 +35,12 @@ class TxQueue {
 	public add(request: TxRequest): void {
 		this.platform.task.spawn(() => {
 			const copies = request.participants.size() > 1 ? COPIES.commit : COPIES.alone;
-			const sides = request.sessions.map(({ profile }) => profile);
+			const allCommits = request.sessions.map(({ profile }) => profile);
 			if (request.lockless.isEmpty()) {
-				const started = awaitStart(this.platform, sides, copies);
+				const started = awaitStart(this.platform, allCommits, copies);
 				return started.success ? this.lead(request) : this.answer(request, failWith(started.error));
 			}
-			const problem = awaitRoom(this.platform, sides, copies);
+			const problem = awaitRoom(this.platform, allCommits, copies);
 			if (problem !== undefined) this.answer(request, failWith(problem));
 			else this.enqueue(request);
 		});
@@ -100,24 +100,24 @@ class TxQueue {
 	private lead(leader: TxRequest): void {
 		const keys = leader.lockless.map((each) => each.another());
 		for (const key of keys) key.reserve();
-		const extras = new UnlistedEdits(this.platform, leader.participants[0].context.markers);
-		const commit = (): Replies => this.commit(leader, keys, extras);
-		withCleanup(this.platform, commit, (ending) =>
-			runSteps(this.platform, [() => extras.end(false), () => this.conclude(leader, keys, ending)]),
+		const unlisted = new UnlistedEdits(this.platform, leader.participants[0].context.markers);
+		const commit = (): Replies => this.commit(leader, keys, unlisted);
+		withCleanup(this.platform, commit, (result) =>
+			runSteps(this.platform, [() => unlisted.end(false), () => this.conclude(leader, keys, result)]),
 		);
 	}
 
 	private conclude(
 		leader: TxRequest,
 		keys: ReadonlyArray<LocklessParticipant<object>>,
-		ending: BodyResult<Replies>,
+		result: BodyResult<Replies>,
 	): void {
-		const members = this.groupOf(leader).filter((each) => each.isRunning || (!ending.ok && each === leader));
+		const members = this.groupOf(leader).filter((each) => each.isRunning || (!result.ok && each === leader));
 		// End all reservations before any reply. A caller that resumes may at once use another request's profile, and
 		// would find it busy.
 		const unreserves = [...keys, ...members].map((each) => () => each.unreserve());
 		const replies = members.map((member) => () => {
-			const reply = ending.ok ? ending.value.get(member) : (): never => error(ending.thrown, 0);
+			const reply = result.ok ? result.value.get(member) : (): never => error(result.thrown, 0);
 			if (reply === undefined || reply === "solo") this.requeue(member, reply === "solo");
 			else this.answer(member, reply);
 		});
@@ -133,7 +133,7 @@ class TxQueue {
 	private commit(
 		leader: TxRequest,
 		keys: ReadonlyArray<LocklessParticipant<object>>,
-		extras: UnlistedEdits,
+		unlisted: UnlistedEdits,
 	): Replies {
 		const { platform } = this;
 		const tx: Tx = { id: platform.http.GenerateGUID(false), ...leader.settings.timing };
@@ -162,7 +162,7 @@ class TxQueue {
 		// On a timeout, fail only the request that began the wait. Later requests still have time left.
 		if (problem !== undefined) return this.refuse(problem.type === "busy" ? [leader] : members, problem);
 		for (const member of members) member.isRunning = true;
-		return new SharedCommit(platform, tx, keys, extras).run(members);
+		return new SharedCommit(platform, tx, keys, unlisted).run(members);
 	}
 
 	/** Returns false once every request of the commit has left the queue or has a closed profile. */

@@ -76,12 +76,12 @@ export function whileReserved<P extends Reservable, R>(
 }
 
 /**
- * Runs the commit `body`. `extras` holds the changes that the game's function made to profiles that it did not list.
+ * Runs the commit `body`. `unlisted` holds the changes that the game's function made to profiles that it did not list.
  * They are kept if the commit is stored or may still be, and otherwise undone. Yields. Rethrows the errors of `body`.
  */
-export function withUnlistedEdits<R>(extras: UnlistedEdits, body: () => Result<R>): Result<R> {
+export function withUnlistedEdits<R>(unlisted: UnlistedEdits, body: () => Result<R>): Result<R> {
 	return unwrapResult(
-		withCleanup(extras.platform, body, (ended) => extras.end(ended.ok && mayBeStored(ended.value))),
+		withCleanup(unlisted.platform, body, (ended) => unlisted.end(ended.ok && mayBeStored(ended.value))),
 	);
 }
 
@@ -98,22 +98,22 @@ export const NESTED_CURE = "List all profiles in the outer call, or edit them th
  * if the function throws or yields.
  */
 export function whileDeciding<R>(
-	extras: UnlistedEdits,
+	unlisted: UnlistedEdits,
 	profiles: ReadonlyArray<Reservable>,
-	decider: CommitFunction,
+	commitFunction: CommitFunction,
 	decide: () => R,
 ): R {
 	repairIfTimedOut();
-	const backlog = backlogOf(extras.platform);
-	if (backlog.scanner !== undefined && decider.isProduct !== true) {
-		const [cooldowns, beganAt] = [cooldownsOf(profiles), extras.platform.clock()];
-		extras.onUndo(() => cooldowns.forEach((each) => each.charge(cooldowns, beganAt)));
+	const backlog = backlogOf(unlisted.platform);
+	if (backlog.scanner !== undefined && commitFunction.isProduct !== true) {
+		const [cooldowns, beganAt] = [cooldownsOf(profiles), unlisted.platform.clock()];
+		unlisted.onUndo(() => cooldowns.forEach((each) => each.charge(cooldowns, beganAt)));
 	}
 	// Look for changes in the drop-in profiles' tables before the function reads any data. Such a scan runs the game's
 	// listeners, which may edit the profiles that the function is about to read.
 	backlog.scan();
 	for (const profile of profiles) profile.setPhase("deciding");
-	const ran = extras.decide(profiles, decider, decide);
+	const result = unlisted.decide(profiles, commitFunction, decide);
 	for (const profile of profiles) profile.setPhase("frozen");
-	return valueOf(ran, decider.what, 0);
+	return valueOf(result, commitFunction.what, 0);
 }

@@ -125,14 +125,14 @@ export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void,
  * Returns a callback's value, rethrows its error, or throws if it yielded. `what` names the callback, as in
  * `the function given to profile.update`. `level` is passed to `error`.
  */
-export function valueOf<T>(ran: CallResult<T>, what: string, level: number): T {
-	if (ran.ok) return ran.value;
-	if (ran.yielded)
+export function valueOf<T>(result: CallResult<T>, what: string, level: number): T {
+	if (result.ok) return result.value;
+	if (result.yielded)
 		error(
-			`Baton: ${what} yielded, but it must not yield. Wait before or after the call instead\n${ran.traceback}`,
+			`Baton: ${what} yielded, but it must not yield. Wait before or after the call instead\n${result.traceback}`,
 			level,
 		);
-	error(ran.thrown, 0);
+	error(result.thrown, 0);
 }
 
 function traceOf(thread: thread): string {

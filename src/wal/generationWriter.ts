@@ -115,8 +115,8 @@ export class GenerationWriter {
 	}
 
 	/** Returns true if this log write goes to the DataStore because MemoryStore has failed (rule T5.8). */
-	public isFailingOver(round: LogWrite): boolean {
-		return this.canFailOver() && round.at < this.avoidedUntil.primary;
+	public isFailingOver(logWrite: LogWrite): boolean {
+		return this.canFailOver() && logWrite.at < this.avoidedUntil.primary;
 	}
 
 	/** Returns true if the game wants only an empty log in MemoryStore while DataStores work (rule T5.14). */
@@ -138,10 +138,10 @@ export class GenerationWriter {
 	}
 
 	/** Writes the sessions' collected changes, unless the log has them already. Yields. */
-	public write(round: LogWrite): LogWriteOutcome {
+	public write(logWrite: LogWrite): LogWriteOutcome {
 		const { slots, primary } = this;
 		const isOverdue = this.directSave.takeOverdue();
-		const hasSpillFailed = round.at < this.avoidedUntil.spill;
+		const hasSpillFailed = logWrite.at < this.avoidedUntil.spill;
 		const isSpillDown = !this.spill.isOpen() || hasSpillFailed;
 		const players = slots.listed.isEmpty() ? 1 : slots.players();
 		const room = this.prefersSpill() && !hasSpillFailed ? ENVELOPE_BYTES : roomFor(players, isSpillDown);
@@ -150,10 +150,10 @@ export class GenerationWriter {
 		slots.isChanged = false;
 		const batch = slots.generation();
 		const { bytes } = batch;
-		const [isFailingOver, isBeating] = [this.isFailingOver(round), this.context.isBeating()];
+		const [isFailingOver, isBeating] = [this.isFailingOver(logWrite), this.context.isBeating()];
 		if (chooseStore({ bytes, room, isFailingOver, isSpillDown, isBeating }) === "primary") {
 			this.built = { store: "primary", bytes, players };
-			const outcome = this.writePrimary(batch, round);
+			const outcome = this.writePrimary(batch, logWrite);
 			if (outcome.kind !== "failed" || primary.hasOlderCopy) return outcome;
 			this.avoid("primary");
 			// Fall back to the spill log. If the primary log must announce that first, even a full MemoryStore accepts
@@ -161,7 +161,7 @@ export class GenerationWriter {
 			if (isSpillDown || !(this.canFailOver() || primary.isFull())) return outcome;
 		}
 		this.built = { store: "spill", bytes, players };
-		return this.holdBack(round, round.isAwaited || isOverdue) ?? this.writeSpill(batch, round);
+		return this.holdBack(logWrite, logWrite.isAwaited || isOverdue) ?? this.writeSpill(batch, logWrite);
 	}
 
 	/**
@@ -169,13 +169,13 @@ export class GenerationWriter {
 	 * log, this rewrites the primary log if that is due or lacks a session's release. After a write to the primary log,
 	 * it empties a spill log that has been unused for a minute. Yields.
 	 */
-	public refresh(round: LogWrite, outcome: LogWriteOutcome): void {
+	public refresh(logWrite: LogWrite, outcome: LogWriteOutcome): void {
 		const { platform, slots, built, primary } = this;
 		if (built.store === "spill") {
 			const hasNewReleases = outcome.kind !== "postponed" && slots.adoptReleases();
 			const isUnannounced = this.spilledAt < math.huge && !primary.announcesSpill;
 			if (!hasNewReleases && !isUnannounced && !primary.isDue(roomFor(built.players, true))) return;
-			this.coverage.watchRefresh(round.at);
+			this.coverage.watchRefresh(logWrite.at);
 			this.refreshPrimary();
 		} else if (this.confirmed.store === "primary" && platform.clock() - this.spilledAt >= UNUSED_SECONDS) {
 			// If the primary log is gone, do not empty the spill log: it has the only copy of the earlier changes.
@@ -197,12 +197,12 @@ export class GenerationWriter {
 		return true;
 	}
 
-	private writePrimary({ T, bytes }: Batch, round: LogWrite): LogWriteOutcome {
+	private writePrimary({ T, bytes }: Batch, logWrite: LogWrite): LogWriteOutcome {
 		const { primary, slots } = this;
 		const G = this.nextNumber();
 		slots.adoptReleases();
 		this.isInDoubt = true;
-		const put = primary.put({ V: PLAIN_FORM, G, T }, bytes, round.hasBeaten);
+		const put = primary.put({ V: PLAIN_FORM, G, T }, bytes, logWrite.hasBeaten);
 		if (put === "lost") return { kind: "postponed", seconds: 0 };
 		if (put === "failed") return { kind: "failed", cause: "entry", detail: primary.problem };
 		slots.confirmReleases();
@@ -213,7 +213,7 @@ export class GenerationWriter {
 	 * Delays or replaces a write of the spill log, as `planSpill` decides. Returns the outcome, or undefined if the
 	 * write should go ahead now.
 	 */
-	private holdBack(round: LogWrite, isUrgent: boolean, maySaveDirectly = true): LogWriteOutcome | undefined {
+	private holdBack(logWrite: LogWrite, isUrgent: boolean, maySaveDirectly = true): LogWriteOutcome | undefined {
 		const { budget, slots, coverage } = this;
 		const { bytes, players } = this.built;
 		const only = players === 1 ? slots.listed.find((slot) => slot.isAhead() && slots.isAlone(slot)) : undefined;
@@ -223,7 +223,7 @@ export class GenerationWriter {
 			migratingBytes: bytes > MAX_SPILL_BYTES ? slots.migratingBytes() : 0,
 			players,
 			isAllowed: this.context.isBeating() || this.canFailOver(),
-			isFailingOver: this.isFailingOver(round),
+			isFailingOver: this.isFailingOver(logWrite),
 			isUrgent,
 			failures: coverage.failures,
 			isCovered: coverage.isCovered(),
@@ -239,7 +239,9 @@ export class GenerationWriter {
 			case "write":
 				return undefined;
 			case "saveDirectly":
-				return budget.save(only!) ? { kind: "replaced", slot: only! } : this.holdBack(round, isUrgent, false);
+				return budget.save(only!)
+					? { kind: "replaced", slot: only! }
+					: this.holdBack(logWrite, isUrgent, false);
 			case "postponed":
 				if (plan.isTooLarge === true) coverage.report("size", slots.describeSize(bytes));
 				return plan;
@@ -248,14 +250,14 @@ export class GenerationWriter {
 		}
 	}
 
-	private writeSpill({ T, bytes }: Batch, round: LogWrite): LogWriteOutcome {
+	private writeSpill({ T, bytes }: Batch, logWrite: LogWrite): LogWriteOutcome {
 		const { primary, spill } = this;
 		// A session's logged release normally reaches MemoryStore after the DataStore write below. If log writes are
 		// failing, write it first, so that a player who changes servers does not wait for another failure.
 		const hasNewReleases = this.coverage.failures > 0 && this.slots.adoptReleases();
 		// The primary log must tell readers to check the spill log before that is written. Skip this if MemoryStore has
 		// just failed, since a hanging call there would delay the DataStore write.
-		if (hasNewReleases || !(primary.announcesSpill || this.isFailingOver(round))) this.refreshPrimary();
+		if (hasNewReleases || !(primary.announcesSpill || this.isFailingOver(logWrite))) this.refreshPrimary();
 		if (!primary.announcesSpill && !this.canFailOver())
 			return { kind: "failed", cause: "entry", detail: primary.problem };
 		// Recovery now needs the primary log even if it is empty. In `SPILL_FORM` it expires after 7 days instead of 2
@@ -273,7 +275,7 @@ export class GenerationWriter {
 		else this.avoid("spill");
 		// Another server considers this one crashed, so all locks must be renewed (rule T4.5). A write of the primary
 		// log normally detects that, but those writes are failing.
-		if (put === "closed" && this.isFailingOver(round)) this.context.onClosed();
+		if (put === "closed" && this.isFailingOver(logWrite)) this.context.onClosed();
 		return { kind: "failed", cause: "spill", detail: spill.problem };
 	}
 

@@ -11,7 +11,8 @@ import { classOf, replace, seesRecord, writesRecord } from "./seam";
 // Most of these rules order things in memory, where the seam to Roblox cannot reach.
 const backlogs = (load: Load) => classOf<Backlog>(load, "src/session/commits/backlog", "Backlog");
 const commits = (load: Load) => classOf<Commit>(load, "src/session/commits/commit", "Commit");
-const sides = (load: Load) => classOf<SessionCommits<object>>(load, "src/session/sessionCommits", "SessionCommits");
+const allCommits = (load: Load) =>
+	classOf<SessionCommits<object>>(load, "src/session/sessionCommits", "SessionCommits");
 const lives = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
 
 /** Edits during a commit. */
@@ -19,7 +20,8 @@ export const edits: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a session forgets the ids of its commits",
 		rules: ["E1"],
-		breaks: (load) => replace(sides(load), "take", (take) => (side, data) => take(side, data, [])),
+		breaks: (load) =>
+			replace(allCommits(load), "take", (take) => (sessionCommits, data) => take(sessionCommits, data, [])),
 	},
 	{
 		name: "the game sees the old data during a commit",
@@ -106,7 +108,7 @@ export const edits: ReadonlyArray<RuleMutant> = [
 			replace(
 				classOf<ReadLimiter>(load, "src/backend/readLimiter", "ReadLimiter"),
 				"run",
-				() => (_share, _key, _seconds, call) => call(() => {}),
+				() => (_limiter, _key, _seconds, call) => call(() => {}),
 			),
 	},
 	{

@@ -23,8 +23,8 @@ function withState(record: StoredRecord, change: (state: StoredEscrow) => Partia
 }
 
 /** Changes what a server asks of a key. */
-function asks(change: (question: Parameters<KeyQueue["ask"]>[0]) => Parameters<KeyQueue["ask"]>[0]): Break {
-	return (load) => replace(queues(load), "ask", (ask) => (queue, question) => ask(queue, change(question)));
+function asks(change: (request: Parameters<KeyQueue["ask"]>[0]) => Parameters<KeyQueue["ask"]>[0]): Break {
+	return (load) => replace(queues(load), "ask", (ask) => (queue, request) => ask(queue, change(request)));
 }
 
 /** Escrows and stocks. */
@@ -98,12 +98,12 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 	{
 		name: "an origin decides for good",
 		rules: ["X8"],
-		breaks: asks((question) => ({ ...question, deadline: question.deadline !== undefined ? 1e9 : undefined })),
+		breaks: asks((request) => ({ ...request, deadline: request.deadline !== undefined ? 1e9 : undefined })),
 	},
 	{
 		name: "a successor stores no fence",
 		rules: ["X9", "X18"],
-		breaks: asks((question) => ({ ...question, needsFence: undefined })),
+		breaks: asks((request) => ({ ...request, needsFence: undefined })),
 	},
 	{
 		name: "an answer is forgotten before its settlement is stored",
@@ -167,9 +167,9 @@ export const escrow: ReadonlyArray<RuleMutant> = [
 		name: "a successor asks only the first shard",
 		rules: ["X18"],
 		breaks: (load) =>
-			replace(queues(load), "ask", (ask) => (queue, question) => {
+			replace(queues(load), "ask", (ask) => (queue, request) => {
 				const isOther = (queue as unknown as { key: string }).key.match("/[2-9]$")[0] !== undefined;
-				return isOther && question.decide === undefined ? { kind: "closed" } : ask(queue, question);
+				return isOther && request.decide === undefined ? { kind: "closed" } : ask(queue, request);
 			}),
 	},
 	{

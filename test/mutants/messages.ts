@@ -178,9 +178,9 @@ export const messages: ReadonlyArray<RuleMutant> = [
 		name: "a tail does not name the messages whose effect it has",
 		rules: ["9.16"],
 		breaks: (load) => {
-			const unsaved = classOf<TailBuilder>(load, "src/session/writes/tailBuilder", "TailBuilder");
+			const builder = classOf<TailBuilder>(load, "src/session/writes/tailBuilder", "TailBuilder");
 			replace(
-				unsaved,
+				builder,
 				"tailOf",
 				(tailOf) => (owner, now, isReleaseLogged) =>
 					tailOf(owner, { ...now, messages: undefined }, isReleaseLogged),

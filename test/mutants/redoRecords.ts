@@ -142,9 +142,9 @@ export const redoRecords: ReadonlyArray<RuleMutant> = [
 			replace(
 				classOf<SessionCommits<object>>(load, "src/session/sessionCommits", "SessionCommits"),
 				"cut",
-				(cut) => (side) => {
-					rawset(side["session"].redo, "issue", () => undefined);
-					cut(side);
+				(cut) => (sessionCommits) => {
+					rawset(sessionCommits["session"].redo, "issue", () => undefined);
+					cut(sessionCommits);
 				},
 			),
 	},

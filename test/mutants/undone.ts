@@ -6,7 +6,7 @@ import { ScriptTimeouts } from "../../src/util/threads/scriptTimeouts";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
-const extras = (load: Load) => classOf<UnlistedEdits>(load, "src/session/unlistedEdits", "UnlistedEdits");
+const unlisted = (load: Load) => classOf<UnlistedEdits>(load, "src/session/unlistedEdits", "UnlistedEdits");
 const liveData = (load: Load) => classOf<LiveData<object>>(load, "src/session/liveData", "LiveData");
 const posts = (load: Load) => classOf<BoundPosts>(load, "src/dropIn/boundPosts", "BoundPosts");
 const timeouts = (load: Load) => classOf<ScriptTimeouts>(load, "src/util/threads/scriptTimeouts", "ScriptTimeouts");
@@ -18,13 +18,13 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		name: "an edit of another profile is stored apart from its commit",
 		rules: ["E24"],
 		scriptedOnly,
-		breaks: (load) => replace(extras(load), "accepts", () => () => false),
+		breaks: (load) => replace(unlisted(load), "accepts", () => () => false),
 	},
 	{
 		name: "a lockless update outlasts its aborted commit",
 		rules: ["E24"],
 		scriptedOnly,
-		breaks: (load) => replace(extras(load), "end", (finish) => (each) => finish(each, true)),
+		breaks: (load) => replace(unlisted(load), "end", (finish) => (each) => finish(each, true)),
 	},
 	{
 		name: "a write begins inside a function that can be undone",

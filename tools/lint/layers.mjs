@@ -54,7 +54,7 @@ export const BOUNDARIES = [
 	{
 		files: ["admin/**/*.ts"],
 		regex: "^(\\.\\./)+(kit/|src(?!/internal$))",
-		message: "The desk uses the core through src/internal.ts, and nothing of the test kit.",
+		message: "The admin CLI uses the core through src/internal.ts, and nothing of the test kit.",
 	},
 	{
 		files: ["{bench,scenarios,playground}/**/*.{ts,tsx}"],

@@ -9,12 +9,12 @@ import { packBaton } from "./tarball.ts";
 
 const PROJECT = fromRoot("tools", "release", "packages.project.json");
 
-/** Compiles the Luau of the kit and the desk, without the tests. Returns its folder. */
+/** Compiles the Luau of the kit and the admin CLI, without the tests. Returns its folder. */
 export async function compileKitAndDesk(): Promise<string> {
 	const folder = fromRoot("build", "packages");
 	rmSync(folder, { recursive: true, force: true });
 	const settings = ["-p", fromRoot("tsconfig.packages.json"), "--type", "game", "--rojo", PROJECT];
-	await compile("the kit or the desk", [...settings, "-i", fromRoot("include")]);
+	await compile("the kit or the admin CLI", [...settings, "-i", fromRoot("include")]);
 	return folder;
 }
 

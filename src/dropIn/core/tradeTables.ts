@@ -19,7 +19,7 @@ export interface TableChange {
 	 * Runs the game's function and stages each participant's new data. Returns false, with the tables restored, if the
 	 * trade is cancelled or rejected. May throw.
 	 */
-	readonly run: (extras: UnlistedEdits) => boolean;
+	readonly run: (unlisted: UnlistedEdits) => boolean;
 	/** Returns the messages that the game's function has sent. */
 	readonly takePosts: () => ReadonlyArray<Post>;
 	/** Restores the tables if the trade is rejected after `run`. No other game code has run in between. */
@@ -41,20 +41,20 @@ export type TableTradeOutcome =
  * Errors, after which nothing has changed: `busy`, `inbox_full`, `invalid_data`, or the error of a closed session.
  */
 export function tradeTables(sessions: ReadonlyArray<SessionAdapter>, change: TableChange): Result<TableTradeOutcome> {
-	const sides = sessions.map((session) => session.commits());
-	const participants = sides.map((side) => new SessionParticipant(side, side));
-	const [{ context }] = sides;
+	const allCommits = sessions.map((session) => session.commits());
+	const participants = allCommits.map((commits) => new SessionParticipant(commits, commits));
+	const [{ context }] = allCommits;
 	const { platform } = context.store;
-	const extras = new UnlistedEdits(platform, context.markers);
+	const unlisted = new UnlistedEdits(platform, context.markers);
 	const commit = (): Result<TableTradeOutcome> => {
 		const began = platform.clock();
-		const congested = awaitStart(platform, sides);
+		const congested = awaitStart(platform, allCommits);
 		if (!congested.success) return congested;
 		if (platform.clock() - began > MOMENT_SECONDS) change.refresh();
-		const closed = firstClosed(sides);
+		const closed = firstClosed(allCommits);
 		if (closed !== undefined) return err(closed);
 		if (backlogOf(platform).isStuck()) return err(behindStuck(participants[0]));
-		if (!change.run(extras)) return ok({ kind: "stopped" });
+		if (!change.run(unlisted)) return ok({ kind: "stopped" });
 		const [sender] = participants;
 		const sends = change.takePosts().map((post) => ({ ...post, sender }));
 		const coordinator = new Coordinator(
@@ -64,7 +64,7 @@ export function tradeTables(sessions: ReadonlyArray<SessionAdapter>, change: Tab
 				participant,
 				data: sessions[index].unstage() ?? participant.data(),
 			})),
-			extras,
+			unlisted,
 			sends,
 		);
 		const unkept = sends.isEmpty() ? undefined : keptProblem(sender);
@@ -73,12 +73,12 @@ export function tradeTables(sessions: ReadonlyArray<SessionAdapter>, change: Tab
 			change.undo();
 			return err(refused);
 		}
-		for (const side of sides) side.setPhase("frozen");
+		for (const commits of allCommits) commits.setPhase("frozen");
 		const ran = coordinator.run(() => {
-			for (const { live } of sides) live.assumeEdit();
+			for (const { live } of allCommits) live.assumeEdit();
 		});
-		extras.end(mayBeStored(ran));
+		unlisted.end(mayBeStored(ran));
 		return ok(ran.success ? { kind: "committed" } : { kind: "unfinished", cause: ran.error });
 	};
-	return whileReserved(platform, participants, busy, () => withUnlistedEdits(extras, commit));
+	return whileReserved(platform, participants, busy, () => withUnlistedEdits(unlisted, commit));
 }

@@ -139,9 +139,9 @@ export class MessageRules<T extends object> {
 			for (const message of record.Meta.Inbox ?? []) {
 				const kind = message.Tx === undefined ? this.kindOf(message) : undefined;
 				if (kind === undefined) continue;
-				const ran = this.run(kind, data as object, message.Value, ok);
-				if (!ran.ok || !typeIs(ran.value.unwrap(), "table")) continue;
-				data = ran.value.unwrap();
+				const result = this.run(kind, data as object, message.Value, ok);
+				if (!result.ok || !typeIs(result.value.unwrap(), "table")) continue;
+				data = result.value.unwrap();
 				taken.push(message);
 				const validated = validate(data);
 				if (validated.success) return validated.value;
@@ -183,9 +183,10 @@ export class MessageRules<T extends object> {
 			const filled = this.gate.filled(changed);
 			return filled.success ? this.gate.validate(key, filled.value, data, undefined, kind) : filled;
 		};
-		const ran = this.run(kind, data, Value, validate, recipient);
-		if (!ran.ok) return this.refuse(key, Name, `its function ${ran.yielded ? "yielded" : `threw: ${ran.message}`}`);
-		const validated = ran.value;
+		const result = this.run(kind, data, Value, validate, recipient);
+		if (!result.ok)
+			return this.refuse(key, Name, `its function ${result.yielded ? "yielded" : `threw: ${result.message}`}`);
+		const validated = result.value;
 		return validated.success ? validated.value : this.refuse(key, Name, validated.error.message);
 	}
 

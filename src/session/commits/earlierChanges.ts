@@ -16,14 +16,14 @@ export class EarlierChanges {
 	public constructor(platform: Platform) {
 		this.written = new SharedCall(platform, () => {
 			if (!this.tails.isEmpty()) backlogOf(platform).awaitEarlier();
-			for (const tails of [...this.tails]) tails.writeAllAhead();
+			for (const log of [...this.tails]) log.writeAllAhead();
 			return true;
 		});
 	}
 
 	/** Registers a driver's log. Drivers usually share one. */
-	public add(tails: WriteAheadLog): void {
-		if (!this.tails.includes(tails)) this.tails.push(tails);
+	public add(log: WriteAheadLog): void {
+		if (!this.tails.includes(log)) this.tails.push(log);
 	}
 
 	/**

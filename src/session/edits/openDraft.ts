@@ -271,9 +271,9 @@ export class OpenDraft implements Closable {
 		return this.runNested("profile.update", change, began, (run) => {
 			this.snapshot = given.value;
 			this.isUpdating = true;
-			const ran = noYield(() => resultOf(change, change(given.value)), platform.task.cancel, true);
+			const result = noYield(() => resultOf(change, change(given.value)), platform.task.cancel, true);
 			this.isUpdating = false;
-			const returned = valueOf(ran, "the function given to profile.update", 0);
+			const returned = valueOf(result, "the function given to profile.update", 0);
 			noteStored(returned);
 			// Fold the result, since it may contain tables of a draft, which validation would freeze.
 			const after = typeIs(returned, "table") ? fold(returned, before, new Map()) : returned;
@@ -324,7 +324,7 @@ export class OpenDraft implements Closable {
 		body: (run: FunctionRun, checkpoint: Checkpoint) => Result<object>,
 	): Result<object> {
 		const { platform, gate, name } = this.host;
-		const ran = runFunction(platform, { role: "edit", by, mode: gate, keeps: hasSucceeded }, () => {
+		const call = runFunction(platform, { role: "edit", by, mode: gate, keeps: hasSucceeded }, () => {
 			const run = currentRun();
 			run.hasNestedCalls = true;
 			run.joined = this;
@@ -336,7 +336,7 @@ export class OpenDraft implements Closable {
 		});
 		editTimeOf(platform).noteNested(this.run, began);
 		deliverPending();
-		return valueOf(ran, `the function given to ${what}`, 5);
+		return valueOf(call, `the function given to ${what}`, 5);
 	}
 
 	/**

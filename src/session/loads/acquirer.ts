@@ -62,7 +62,7 @@ export class Acquirer<T extends object> {
 		// Remembers what the last try that wrote did to the record. If that try's response is lost, the retry finds its
 		// own lock and writes nothing, so it reports this instead.
 		const admitted = new PossibleWrite<Admitted>();
-		const taken = wait.run((known) => this.attempt(request, known, wait, admitted));
+		const taken = wait.run((facts) => this.attempt(request, facts, wait, admitted));
 		if (!taken.success) {
 			const { elsewhere } = wait.resolver;
 			if (wait.mayHaveLanded) this.giveBack(request.key, wait.token, { ...this.context.gate.rules, elsewhere });
@@ -86,7 +86,7 @@ export class Acquirer<T extends object> {
 	 * Retries `attempt`, a write that needs an unlocked record, such as a restore. It waits for the lock's holder as a
 	 * load does, but takes no lock. Yields.
 	 */
-	public whenFree<R>(request: LockRequest, attempt: (known: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
+	public whenFree<R>(request: LockRequest, attempt: (facts: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
 		const wait = new LockWait(this.context, request);
 		const result = wait.run(attempt);
 		if (!result.success) this.releaseOrphan(request.key, wait);
@@ -143,12 +143,12 @@ export class Acquirer<T extends object> {
 
 	private attempt(
 		{ key, userIds, operation }: LockRequest,
-		known: AttemptFacts,
+		facts: AttemptFacts,
 		{ resolver, quota, other }: LockWait<T>,
 		admitted: PossibleWrite<Admitted>,
 	): Result<AttemptResult<StoredRecord>> {
 		const { store, gate, handoff, loadsWait = "player" } = this.context;
-		const inputs = { ...known, ...gate.rules, time: store.platform.time(), presence: handoff?.flag() };
+		const inputs = { ...facts, ...gate.rules, time: store.platform.time(), presence: handoff?.flag() };
 		const decide = (value: unknown, updatedTime: number | undefined, keyInfo?: RecordInfo): Decision => {
 			quota.found = { value, writtenAt: updatedTime };
 			const decision = acquire(value, updatedTime, { ...inputs, keyInfo });

@@ -120,10 +120,10 @@ export class LockWait<T extends object> {
 	}
 
 	/** Calls `attempt` until it succeeds. Yields. Errors: those of `ConflictResolver.run`. */
-	public run<R>(attempt: (known: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
+	public run<R>(attempt: (facts: AttemptFacts) => Result<AttemptResult<R>>): Result<R> {
 		const result = this.request.operation.run(() =>
-			this.resolver.run((known) => {
-				const tried = this.quota.queueing(() => attempt(known));
+			this.resolver.run((facts) => {
+				const tried = this.quota.queueing(() => attempt(facts));
 				this.moveDeadline();
 				return tried;
 			}),

@@ -103,18 +103,18 @@ export class FinalScan {
 	}
 
 	/**
-	 * Wraps `body`, the record change of a save or lock renewal, so that it first runs the planned scan. If `data` is
+	 * Wraps `change`, the record change of a save or lock renewal, so that it first runs the planned scan. If `data` is
 	 * outdated, the write is cancelled or another must follow. Safe if the transform runs late or twice.
 	 */
-	public guard(body: RecordChange, data: object): RecordChange {
+	public guard(change: RecordChange, data: object): RecordChange {
 		const isBehind = this.watch(data);
-		if (isBehind === undefined) return body;
+		if (isBehind === undefined) return change;
 		const sentAt = this.platform.clock();
 		return (record) => {
-			if (!isBehind()) return body(record);
+			if (!isBehind()) return change(record);
 			if (!this.isLast && this.platform.clock() - sentAt < SLOW_SECONDS) return "behind";
 			this.owesWrite = true;
-			return body(record);
+			return change(record);
 		};
 	}
 

@@ -16,7 +16,7 @@ const ROUGH_BYTES = 50000;
  */
 const DRIFT = 0.1;
 /** The size of one lockless writer's entry in `Meta.Flushed`, in bytes. */
-const LANE_BYTES = 53;
+const FLUSH_NUMBER_BYTES = 53;
 
 /** What {@link storedBytes} needs from a driver. */
 export interface Sizing {
@@ -77,7 +77,7 @@ export class KeyTraffic {
 		let bytes = Inbox !== undefined ? jsonBytes(store.platform.http, Inbox) : 0;
 		bytes += (TransactionIds?.join('","').size() ?? 0) + (MessageIds?.join('","').size() ?? 0);
 		if (Escrow !== undefined) bytes += jsonBytes(store.platform.http, Escrow);
-		if (Flushed !== undefined) bytes += (Flushed as object as Map<string, number>).size() * LANE_BYTES;
+		if (Flushed !== undefined) bytes += (Flushed as object as Map<string, number>).size() * FLUSH_NUMBER_BYTES;
 		this.metaBytes = bytes;
 		return OVERHEAD_BYTES + bytes + this.dataBytes(data) + (Pending !== undefined ? this.dataBytes(outcome) : 0);
 	}

@@ -227,9 +227,9 @@ export class WriteQueue {
 	public take<R>(work: () => R, patience: Patience = "save"): R {
 		const ended = new Waiter<BodyResult<R>>(this.platform);
 		const step = (): void => {
-			withCleanup(this.platform, work, (ending) => {
-				if (!ending.ok) this.endIfBroken(ending.thrown);
-				ended.resolve(ending);
+			withCleanup(this.platform, work, (result) => {
+				if (!result.ok) this.endIfBroken(result.thrown);
+				ended.resolve(result);
 			});
 		};
 		this.steps = [...this.steps, step];

@@ -75,7 +75,7 @@ export interface WriterHost<T extends object> {
 	dispatch(event: SessionEvent): void;
 	/** Applies an event that ends the session, such as a lost lock, and notifies the driver. */
 	end(event: SessionEvent): void;
-	lose(lost: LockLoss): BatonError;
+	lose(loss: LockLoss): BatonError;
 	goOnUnsaved(): void;
 }
 

@@ -23,13 +23,13 @@ export function metricOf(platform: Platform, store: string, handler: MetricHandl
 		// Deferred, because a listener may call Baton, which can be in the middle of a state change.
 		if (signal.isHeard()) platform.task.defer(() => signal.fire(name, value, table.freeze({ store, ...tags })));
 		if (handler === undefined) return;
-		const ran = noYield(() => handler(name, value, { store, ...tags }), platform.task.cancel);
-		if (ran.ok) return;
+		const result = noYield(() => handler(name, value, { store, ...tags }), platform.task.cancel);
+		if (result.ok) return;
 		warnOnce(
 			platform,
 			"callback_failed",
 			`Baton: onMetric of store "${store}" threw or yielded. Fix that function; Baton ` +
-				`warns of this only once. Cause: ${ran.message}\n${ran.traceback}`,
+				`warns of this only once. Cause: ${result.message}\n${result.traceback}`,
 			{ store },
 			`onMetric of ${store}`,
 		);

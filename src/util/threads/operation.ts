@@ -103,7 +103,7 @@ export function retried<T>(
 	platform: Host,
 	retry: Retry,
 	call: (operation: Operation) => Result<T>,
-	terms?: OperationLimits,
+	limits?: OperationLimits,
 ): Result<T> {
-	return new Operation(platform, terms).run((operation) => operation.retry(retry, call));
+	return new Operation(platform, limits).run((operation) => operation.retry(retry, call));
 }

@@ -8,6 +8,6 @@ import { Waiter } from "../waiter";
  */
 export function inOwnThread<R>(platform: Platform, body: () => R): R {
 	const ended = new Waiter<BodyResult<R>>(platform);
-	platform.task.spawn(() => withCleanup(platform, body, (ending) => ended.resolve(ending)));
+	platform.task.spawn(() => withCleanup(platform, body, (result) => ended.resolve(result)));
 	return unwrapResult(ended.wait()!);
 }

@@ -11,8 +11,8 @@ export function runAll(platform: Platform, jobs: ReadonlyArray<() => void>, time
 	if (jobs.isEmpty()) return true;
 	const done = new Waiter<true>(platform);
 	let left = jobs.size();
-	const onEnd = (ending: BodyResult<void>): void => {
-		if (!ending.ok) logWarning(platform, "background_error", `Baton: ${ending.thrown}`);
+	const onEnd = (result: BodyResult<void>): void => {
+		if (!result.ok) logWarning(platform, "background_error", `Baton: ${result.thrown}`);
 		left -= 1;
 		if (left === 0) done.resolve(true);
 	};

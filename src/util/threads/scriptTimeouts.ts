@@ -14,7 +14,7 @@ export type BodyResult<R> = { readonly ok: true; readonly value: R } | { readonl
 
 interface Cleanup {
 	readonly thread: thread;
-	readonly run: (ending: BodyResult<never>) => void;
+	readonly run: (result: BodyResult<never>) => void;
 }
 
 /** Warns once per server that a timeout has interrupted `what`. Does not yield. */
@@ -74,7 +74,7 @@ export const scriptTimeoutsOf = perPlatform((platform) => new ScriptTimeouts(pla
 export function withCleanup<R>(
 	platform: Platform,
 	body: () => R,
-	cleanUp: (ending: BodyResult<R>) => void,
+	cleanUp: (bodyResult: BodyResult<R>) => void,
 ): BodyResult<R> {
 	const timeouts = scriptTimeoutsOf(platform);
 	const own: Cleanup = { thread: coroutine.running(), run: cleanUp };
@@ -83,14 +83,14 @@ export function withCleanup<R>(
 	const [isOk, result] = pcall(body);
 	// After a timeout, the first call here throws and so leaves the cleanup in the list.
 	timeouts.cleanups.remove(timeouts.cleanups.indexOf(own));
-	const ending: BodyResult<R> = isOk ? { ok: true, value: result } : { ok: false, thrown: result };
-	cleanUp(ending);
-	return ending;
+	const bodyResult: BodyResult<R> = isOk ? { ok: true, value: result } : { ok: false, thrown: result };
+	cleanUp(bodyResult);
+	return bodyResult;
 }
 
 /** Returns the value of a body, or rethrows its error. */
-export function unwrapResult<R>(ending: BodyResult<R>): R {
-	return ending.ok ? ending.value : error(ending.thrown, 0);
+export function unwrapResult<R>(result: BodyResult<R>): R {
+	return result.ok ? result.value : error(result.thrown, 0);
 }
 
 /** `isInterrupted` is true if an earlier step has failed, so that the caller of {@link runSteps} will not continue. */
