@@ -1,9 +1,8 @@
 /// <reference types="@rbxts/testez/globals" preserve="true" />
 
-export { Client } from "./client";
-export { Cloud, CloudOptions } from "./cloud";
-export { GameServer, GameServerOptions } from "./gameServer";
+export { Client, Cloud, GameServer } from "./cloud";
 export type { ServerGlobals } from "./globals";
+export type { CloudOptions, GameServerOptions } from "./options";
 export type { StoredKeys } from "../cloud/datastore/stored-keys";
 export type { Fault, FaultEffect, FaultHandle } from "../cloud/faults";
 export type { WebHandler, WebRequest, WebResponse } from "../cloud/http/web";

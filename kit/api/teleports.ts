@@ -1,13 +1,38 @@
-// eslint-disable-next-line @typescript-eslint/consistent-type-imports -- a part of that public class
-import type { GameServer } from "./gameServer";
+import { Server } from "../cloud/server";
+import { World } from "../cloud/world";
 import { Travel, Trip } from "./host";
+import { GameServerOptions } from "./options";
 
 /** The delay between a teleport call and the player leaving the server. */
 const DEPARTURE_SECONDS = 1;
-const TRAVEL_SECONDS = 3;
+/** The default seconds between leaving one server and joining the next. */
+export const TRAVEL_SECONDS = 3;
+
+/** The part of a `Client` that teleports use. */
+interface Traveler {
+	readonly player: Player;
+	isPlaying(): boolean;
+	arrive(server: TravelServer, joinData?: object): void;
+}
+
+/** The part of a `GameServer` and its `Cloud` that teleports use. */
+interface TravelServer {
+	readonly game: DataModel;
+	readonly server: Server;
+	readonly clients: ReadonlyArray<Traveler>;
+	readonly options: GameServerOptions;
+	readonly privateServerId?: string;
+	readonly cloud: {
+		readonly world: World;
+		readonly servers: ReadonlyArray<TravelServer>;
+		readonly teleportsFailUntil: number;
+		now(): number;
+		boot(options: GameServerOptions, privateServerId?: string): TravelServer;
+	};
+}
 
 /** Brings the players whom a server teleports to other servers of its cloud. */
-export function travelFrom(source: GameServer): Travel {
+export function travelFrom(source: TravelServer): Travel {
 	const { cloud } = source;
 	const leaving = new Set<Player>();
 	let isListening = false;
@@ -39,18 +64,18 @@ export function travelFrom(source: GameServer): Travel {
 	};
 }
 
-function takesPlayers({ server }: GameServer): boolean {
+function takesPlayers({ server }: TravelServer): boolean {
 	return server.alive && !server.closing;
 }
 
-function namedBy({ cloud }: GameServer, { jobId }: Trip): GameServer | undefined {
+function namedBy({ cloud }: TravelServer, { jobId }: Trip): TravelServer | undefined {
 	return cloud.servers.find((each) => each.server.jobId === jobId && takesPlayers(each));
 }
 
 /**
  * Finds another server of the trip's place, or its reserved server, or starts one. An unknown place matches any server.
  */
-function anyFor(source: GameServer, { placeId, privateServerId }: Trip): GameServer {
+function anyFor(source: TravelServer, { placeId, privateServerId }: Trip): TravelServer {
 	const { cloud } = source;
 	const ofPlace = cloud.servers.filter((each) => each.game.PlaceId === placeId);
 	const found = (ofPlace.isEmpty() ? cloud.servers : ofPlace).find(

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { fromRoot } from "../lib/root.ts";
-import type { Colours } from "./picture.ts";
+import type { Colours } from "./colours.ts";
 
 /** One chart: the first number in each library's cell of a row that `npm run bench` has written. */
 interface Panel {

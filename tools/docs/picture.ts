@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import type { Play } from "../../scenarios/results/case.ts";
 import { fromRoot } from "../lib/root.ts";
 import { playScenarios } from "../scenarios/play.ts";
+import type { Colours } from "./colours.ts";
 import { comparisonOf } from "./comparison.ts";
 
 /** The scenario that the picture shows. */
@@ -37,16 +38,6 @@ export function crashOf({ measured, timeline }: Play): Crash {
 		waitSeconds: Math.round(measured.waitSeconds),
 		lostSeconds: Math.ceil(measured.lostSeconds),
 	};
-}
-
-export interface Colours {
-	readonly ink: string;
-	readonly quiet: string;
-	readonly play: string;
-	readonly wait: string;
-	readonly crash: string;
-	readonly onPlay: string;
-	readonly onWait: string;
 }
 
 export const THEMES: Readonly<Record<"light" | "dark", Colours>> = {

@@ -185,10 +185,10 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 		summary: "the emulated cloud, its servers and their clients",
 		sections: {
 			Cloud: [["kit/api/cloud#Cloud#new"], ["kit/api/cloud#Cloud", "cloud."]],
-			"Cloud options": [["kit/api/cloud#CloudOptions"]],
-			Server: [["kit/api/gameServer#GameServer", "server."]],
-			"Server options": [["kit/api/gameServer#GameServerOptions"]],
-			Client: [["kit/api/client#Client", "client."]],
+			"Cloud options": [["kit/api/options#CloudOptions"]],
+			Server: [["kit/api/cloud#GameServer", "server."]],
+			"Server options": [["kit/api/options#GameServerOptions"]],
+			Client: [["kit/api/cloud#Client", "client."]],
 		},
 	},
 	chaos: {

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { join, posix } from "node:path";
-import ts from "typescript";
+import { join } from "node:path";
 import { buildOnce } from "../lib/buildOnce.ts";
+import { importsOf } from "../lib/imports.ts";
 import { checkOut, type Release } from "../lib/releases.ts";
 import { fromRoot, root } from "../lib/root.ts";
 import { pathNow } from "./moves.ts";
@@ -79,11 +79,7 @@ export class ReleasedEdits {
 	private importsOf(file: string): ReadonlyArray<string> {
 		const known = this.imports.get(file);
 		if (known !== undefined) return known;
-		const imports = ts
-			.preProcessFile(textAt(join(this.folder, file)))
-			.importedFiles.filter(({ fileName }) => fileName.startsWith("."))
-			.map(({ fileName }) => posix.join(file, "..", fileName.replace(/\.[jt]s$/, "")))
-			.flatMap((base) => [`${base}.ts`, `${base}/index.ts`].filter((path) => this.files.includes(path)));
+		const imports = importsOf(this.folder, file);
 		this.imports.set(file, imports);
 		return imports;
 	}

@@ -4,6 +4,9 @@ import type { DeskOptions } from "../desk/types.js";
 import { UsageError } from "../input.js";
 import { COMMANDS, flagsOf, usageOf } from "./commands.js";
 import { nameOf } from "./layout.js";
+import { type Flag, FLAGS, type Request } from "./request.js";
+
+export type { Request };
 
 const SUMMARIES = COMMANDS.map((command) => `${usageOf(command).padEnd(45)}  ${command.summary}`);
 
@@ -40,57 +43,6 @@ is read as one. The command stops before writing, and names the row, if:
   - a row has extra cells, a second heading differs from the first, or a player has two rows with different values;
   - 7,1,500 could be two cells or three. It counts as three only if the 500 is in a column of numbers: one that is sent, has
     a heading such as gems, or holds only numbers in other rows. Semicolons or tabs avoid the ambiguity.`;
-
-/** What the command line asks for. */
-export interface Request {
-	readonly words: ReadonlyArray<string>;
-	readonly access: DeskOptions;
-	readonly isSure: boolean;
-	readonly isJson: boolean;
-	readonly isFresh: boolean;
-	readonly id?: string;
-	readonly limit: number;
-	readonly at?: string;
-	readonly from?: string;
-	readonly column?: string;
-	readonly valueColumn?: string;
-	readonly fieldColumns?: ReadonlyArray<string>;
-	readonly textColumns?: ReadonlyArray<string>;
-	readonly undoDays?: number;
-	readonly out?: string;
-	readonly create?: boolean;
-	readonly purge: boolean;
-	readonly abandonTransaction?: string;
-}
-
-const FLAGS = {
-	help: { type: "boolean", default: false },
-	yes: { type: "boolean", default: false },
-	json: { type: "boolean", default: false },
-	fresh: { type: "boolean", default: false },
-	store: { type: "string" },
-	scope: { type: "string" },
-	key: { type: "string" },
-	id: { type: "string" },
-	limit: { type: "string", default: "20" },
-	"per-minute": { type: "string" },
-	column: { type: "string" },
-	out: { type: "string" },
-	"audit-log": { type: "string" },
-	version: { type: "boolean" },
-	at: { type: "string" },
-	from: { type: "string" },
-	create: { type: "boolean" },
-	to: { type: "string" },
-	"value-column": { type: "string" },
-	"field-column": { type: "string", multiple: true },
-	"as-text": { type: "string", multiple: true },
-	"undo-days": { type: "string" },
-	purge: { type: "boolean" },
-	"abandon-transaction": { type: "string" },
-} as const;
-
-export type Flag = keyof typeof FLAGS;
 
 /** Hides a negative number from `parseArgs`, which takes it for an option. No argument can have this character. */
 const MASK = "\0";

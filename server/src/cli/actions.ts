@@ -14,8 +14,8 @@ import {
 	type Sent,
 } from "../desk/index.js";
 import { UsageError } from "../input.js";
-import type { Request } from "./access.js";
 import { changeWords } from "./changes.js";
+import type { Request } from "./request.js";
 import type { Lines, Report } from "./terminal.js";
 import { readJson, readTime, readValue, RELATIVE_TIME } from "./values.js";
 import {

@@ -8,9 +8,9 @@ import { printable } from "../desk/escape.js";
 import { CALLS_AT_ONCE } from "../desk/protocol.js";
 import { DeskError, type EscrowEffects, type StillWaiting } from "../desk/types.js";
 import { UsageError } from "../input.js";
-import type { Request } from "./access.js";
 import type { Action, Done, Preview } from "./actions.js";
 import { type Player, readPlayers } from "./players.js";
+import type { Request } from "./request.js";
 import { type Lines, oneLine, type Plan, type Report, shortened, showProgress } from "./terminal.js";
 import { counted, effectNotes, effectWords, stillWaitingNotes } from "./words.js";
 
