@@ -17,7 +17,7 @@ import { askHolderToSave, lookOf, lookUp, MessageName } from "./look";
 import { warnOfNewKey } from "./newKey";
 import { Sparse, SparseLook } from "./protocol";
 import { reopen } from "./reopen";
-import { preview, restoreSnapshot, recordAt } from "./restore";
+import { preview, recordAt, restoreSnapshot } from "./restore";
 import { send, SendRequest } from "./send";
 import { sendToHandler } from "./sendToHandler";
 import { sweep, SweepOptions } from "./sweep";

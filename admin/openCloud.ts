@@ -1,4 +1,3 @@
-import { urlDecode } from "./encoding/urlEncode";
 import {
 	HttpRequest,
 	HttpResponse,
@@ -11,6 +10,7 @@ import {
 	TAILS_NAME,
 	withoutTestPlayers,
 } from "../src/internal";
+import { urlDecode } from "./encoding/urlEncode";
 import { HttpLayer } from "./httpLayer";
 import { fromIso, toIso } from "./isoTime";
 import { partsOf } from "./recordAddress";

@@ -2,9 +2,9 @@ import { BackendFactory, httpBackend, HttpOptions, HttpsService, Platform } from
 import { Desk } from "./desk";
 import { DeskOptions } from "./deskStore";
 import { OpenCloudPlace, OpenCloudStores, quotaOf, RECORDS_URL } from "./openCloud";
-import { RequestSpacer } from "./requestSpacer";
 import { PATIENT_SECONDS } from "./patientStore";
 import { RateLimitedHttp } from "./rateLimit";
+import { RequestSpacer } from "./requestSpacer";
 
 /** The name of the secret that lets a `Desk` use the record server. */
 export const RECORD_SERVER_TOKEN = "RecordServerToken";

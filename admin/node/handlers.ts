@@ -1,7 +1,7 @@
 import { Result } from "../../src/internal";
 import { Desk, ReadOnlyDesk } from "../desk";
-import { RequestSpacer } from "../requestSpacer";
 import { ArgumentsOf, Calls, ResultOf, Writes } from "../protocol";
+import { RequestSpacer } from "../requestSpacer";
 
 interface Context {
 	readonly pace: RequestSpacer;

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
+import { Worker } from "../util/threads/worker";
 import { POLL_SECONDS, WINDOW_SECONDS } from "../util/timing";
 import { Waiter } from "../util/waiter";
-import { Worker } from "../util/threads/worker";
 
 /** Requests a minute that a queue may make even without spare budget: `base`, plus `each` per player. */
 const SHARE = { base: 20, each: 5 };

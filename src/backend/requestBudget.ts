@@ -1,6 +1,6 @@
 import { Platform } from "../platform/platform";
-import { gameCallsOf } from "../util/threads/gameCalls";
 import { perPlatform } from "../util/perPlatform";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { POLL_SECONDS, SHUTDOWN } from "../util/timing";
 import { BulkLine } from "./bulkLine";
 

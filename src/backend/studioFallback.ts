@@ -1,8 +1,8 @@
 import { BatonError, withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { perPlatform } from "../util/perPlatform";
 import { logWarning } from "../util/diagnostics/warnings";
+import { perPlatform } from "../util/perPlatform";
 import { Backend, RecordVersion } from "./backend";
 import { BackendContext } from "./factory";
 import { CLOCK_KEY } from "./limits";

@@ -1,13 +1,13 @@
-import { forPair } from "../session/edits/editing";
 import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverOptions } from "../driver/options";
 import { SESSION_END_MESSAGES, SessionEndReason } from "../driver/sessionEnd";
 import { BatonError, ErrorDetails, ErrorType } from "../errors";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { Err, err, ok, Result } from "../result";
-import { SessionCommits } from "../session/sessionCommits";
+import { forPair } from "../session/edits/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
+import { SessionCommits } from "../session/sessionCommits";
 import { TransactionOutcome } from "../transaction/options";
 import { trade, TradeOptions } from "../transaction/trade";
 import { tradeError } from "../transaction/txErrors";

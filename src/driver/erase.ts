@@ -1,13 +1,13 @@
 import { DEFAULT_SCOPE } from "../backend/limits";
+import { runOutside } from "../editing/runOutside";
 import { internalsOf } from "../handoff/handoff";
 import { formatOf } from "../importers/importLegacy";
 import { UserLike } from "../platform/user";
 import { erase, EraseContext } from "../repair/erase";
 import { ok, Result } from "../result";
-import { runOutside } from "../editing/runOutside";
+import { logWarning } from "../util/diagnostics/warnings";
 import { retried } from "../util/threads/operation";
 import { inOwnThread } from "../util/threads/ownThread";
-import { logWarning } from "../util/diagnostics/warnings";
 import { DriverParts } from "./driverParts";
 
 /** The values to enter on the Creator Hub so that Roblox deletes a user's data automatically. */

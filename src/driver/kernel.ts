@@ -1,7 +1,7 @@
-import { checkColon } from "../util/callStyle";
-import { Scheduler, SchedulerLike } from "../util/threads/scheduler";
 import { Platform } from "../platform/platform";
+import { checkColon } from "../util/callStyle";
 import { Signal } from "../util/signal";
+import { Scheduler, SchedulerLike } from "../util/threads/scheduler";
 
 /** Ends players' sessions. If several drivers end the same player's session, only the first call has an effect. */
 export interface KernelSessions {

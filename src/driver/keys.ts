@@ -3,9 +3,9 @@ import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { idOrKey, isPlayer, isUser, UserLike } from "../platform/user";
 import { err, ok, Result } from "../result";
+import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
-import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { DriverOptions } from "./options";
 
 /** A placeholder user id for finding the pattern of the game's keys. It cannot occur in a key by chance. */

@@ -4,9 +4,9 @@ import { UserLike } from "../platform/user";
 import { StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
 import { Result } from "../result";
-import { Acquirer } from "../session/loads/acquirer";
 import { earlierChangesOf } from "../session/commits/earlierChanges";
 import { KeySlots } from "../session/keySlots";
+import { Acquirer } from "../session/loads/acquirer";
 import { Session } from "../session/session";
 import { Keys } from "./keys";
 

@@ -3,8 +3,8 @@ import { robloxPlatform } from "../platform/roblox";
 import { checkColon, checkDot } from "../util/callStyle";
 import { healthMonitorOf, unprotectedSeconds } from "../util/diagnostics/healthMonitor";
 import { metricSignalOf } from "../util/diagnostics/metrics";
-import { Signal, BatonConnection, BatonSignal } from "../util/signal";
 import { BatonWarning, warningSignalOf } from "../util/diagnostics/warnings";
+import { Signal, BatonConnection, BatonSignal } from "../util/signal";
 
 /**
  * The state of a Roblox service. It is `"failing"` if Baton's last two requests, or last two writes, failed or timed

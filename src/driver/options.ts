@@ -1,17 +1,17 @@
 import { BackendFactory } from "../backend/factory";
-import { Handoff } from "../handoff/handoff";
-import { Platform } from "../platform/platform";
-import { formatOf, ImportLegacy } from "../importers/importLegacy";
 import { checkName } from "../backend/limits";
+import { Handoff } from "../handoff/handoff";
+import { formatOf, ImportLegacy } from "../importers/importLegacy";
+import { Platform } from "../platform/platform";
+import { Migration } from "../record/migrations";
 import { Codec, SHARED_CODEC } from "../record/payload";
 import { MARKER_STORE } from "../recovery/markerStore";
-import { Migration } from "../record/migrations";
 import { Draft } from "../session/edits/editing";
-import { isLogStore } from "../wal/logStore";
 import { MetricHandler } from "../util/diagnostics/metrics";
 import { checkOptions, isA, mustBe, oneOf, positiveInteger, Rule, Rules, seconds } from "../util/options";
 import { DEFAULT_RETRY, Retry } from "../util/threads/retry";
 import { DEFAULTS } from "../util/timing";
+import { isLogStore } from "../wal/logStore";
 import { SessionEndHandler } from "./sessionEnd";
 
 /**

@@ -1,6 +1,6 @@
 import { DeepReadonly } from "../data/deepReadonly";
-import { KeyMemory } from "../recovery/request";
 import { readShape, readThrough } from "../recovery/reading";
+import { KeyMemory } from "../recovery/request";
 import { ok, Result } from "../result";
 import { ONE_TRY } from "../util/threads/retry";
 import { withinSeconds } from "../util/threads/timeLimit";

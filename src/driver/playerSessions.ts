@@ -1,14 +1,14 @@
 import { BatonError, withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { reasonOf } from "../util/causes";
-import { Signal } from "../util/signal";
-import { Waiter } from "../util/waiter";
 import { isStranded } from "../session/adoption";
 import { Profile } from "../session/profile";
 import { releasedProfile } from "../session/profileErrors";
 import { isInUse, Session } from "../session/session";
+import { reasonOf } from "../util/causes";
 import { logWarning } from "../util/diagnostics/warnings";
+import { Signal } from "../util/signal";
+import { Waiter } from "../util/waiter";
 import { DriverParts } from "./driverParts";
 import { isInServer } from "./isInServer";
 import { Kernel } from "./kernel";

@@ -7,8 +7,8 @@ import { ForeignContext } from "../shareWith/foreignWait";
 import { CLOSED, SessionMessage, sessionTopic, SharedRecord, SharingTimes, TIMES } from "../shareWith/format";
 import { sharedBackend } from "../shareWith/sharedBackend";
 import { reasonOf } from "../util/causes";
-import { Signal } from "../util/signal";
 import { logWarning, warnOnce } from "../util/diagnostics/warnings";
+import { Signal } from "../util/signal";
 
 /** The interval for polling whether a transaction is decided. */
 const REOPEN_SECONDS = 1;

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { isPlayer } from "../platform/user";
-import { gameLine } from "../util/gameLine";
 import { warnOnce } from "../util/diagnostics/warnings";
+import { gameLine } from "../util/gameLine";
 
 /** Seconds after a driver's creation at which Studio warns if the game waits for its players but has not attached it. */
 const ATTACH_SECONDS = 20;

@@ -1,5 +1,5 @@
-import { checkColon, gameDataIn, logWarning, withTemplate, withWholeLists } from "./core";
 import { copyOf } from "./copy";
+import { checkColon, gameDataIn, logWarning, withTemplate, withWholeLists } from "./core";
 import { fieldsOf } from "./fields";
 import { ProfileHost } from "./profileHost";
 import { RecordWithInfo } from "./rawStore";

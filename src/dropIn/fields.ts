@@ -1,5 +1,5 @@
-import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "./core";
 import { copyOf } from "./copy";
+import { Carried, Platform, RawRecord, sameData, unescapeOdd } from "./core";
 import { normalize } from "./normalize";
 import { ReportUnstorable } from "./report";
 import { SizeGuard } from "./scans/sizeGuard";

@@ -1,8 +1,8 @@
+import { copyOf } from "./copy";
 import { checkColon, GlobalUpdates, Platform } from "./core";
 import { Emitter } from "./emitter";
-import { copyOf } from "./copy";
-import { GlobalUpdateData, ListedUpdate, ServiceConnection, ServiceGlobalUpdates } from "./serviceTypes";
 import { ScannedSession } from "./scannedSession";
+import { GlobalUpdateData, ListedUpdate, ServiceConnection, ServiceGlobalUpdates } from "./serviceTypes";
 
 type Entry = [id: number, version: number, isLocked: boolean, data: GlobalUpdateData];
 type Listener = (id: number, data: GlobalUpdateData) => void;

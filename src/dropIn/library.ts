@@ -1,6 +1,6 @@
 import {
-	ConditionVariable,
 	CLOCK_KEY,
+	ConditionVariable,
 	dataStoreLogUsersOf,
 	isLogStore,
 	logWarning,

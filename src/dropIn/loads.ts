@@ -1,13 +1,13 @@
 import {
 	BatonError,
 	ErrorType,
-	SessionAdapter,
 	hasCommit,
 	holderOf,
 	jsonBytes,
 	LARGE_BYTES,
 	RawRecord,
 	sameData,
+	SessionAdapter,
 	SessionTag,
 	stayOutside,
 	Waiter,
@@ -15,10 +15,10 @@ import {
 	withFields,
 	withoutSession,
 } from "./core";
+import { KeyWatch } from "./keyWatches";
 import { storedCopy } from "./normalize";
 import { ScannedSession, SessionHost } from "./scannedSession";
 import { LOCK_WAIT_SECONDS, StoreDriver } from "./storeDriver";
-import { KeyWatch } from "./keyWatches";
 
 /** The errors that a retry may fix. */
 const PASSING = new Set<ErrorType>(["roblox", "already_loaded", "unresolved_transaction", "recovery_failed"]);

@@ -1,5 +1,5 @@
-import { KeyInfo, Platform, Store, TransformReturn } from "./core";
 import { copyOf } from "./copy";
+import { KeyInfo, Platform, Store, TransformReturn } from "./core";
 
 /** The `DataStore` methods that sessions use. */
 export type KeyValueStore = Pick<Store, "GetAsync" | "UpdateAsync" | "RemoveAsync">;

@@ -1,18 +1,18 @@
 //!native
 //!optimize 2
+import { copyOf } from "./copy";
 import {
 	escapeNumber,
 	escapeText,
 	GAP,
 	isUtf8,
 	MAX_DEPTH,
-	repairedUtf8,
 	pathSegment,
+	repairedUtf8,
 	tooDeep,
 	unescapeOdd,
 	unstorable,
 } from "./core";
-import { copyOf } from "./copy";
 import { ReportUnstorable } from "./report";
 
 declare const rawlen: (value: object) => number;

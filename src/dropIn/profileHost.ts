@@ -15,11 +15,11 @@ import {
 } from "./core";
 import { changedFields } from "./fields";
 import { storedCopy } from "./normalize";
-import { ChangeAuthor } from "./warnings/overwrites";
 import { RecordWithInfo } from "./rawStore";
 import { SeenSessions } from "./records";
 import { ScannedSession } from "./scannedSession";
 import { StoreContext } from "./stores";
+import { ChangeAuthor } from "./warnings/overwrites";
 
 /** The fields of a profile that the game may assign. */
 export interface Assignable {

@@ -1,10 +1,9 @@
-import { checkColon, checkDot, GlobalUpdates, Platform } from "./core";
 import { readView } from "./baseProfile";
+import { checkColon, checkDot, GlobalUpdates, Platform } from "./core";
 import { Emitter } from "./emitter";
 import { Updates } from "./globalUpdates";
 import { Library } from "./library";
 import { LoadRequest, TakeoverMode } from "./loads";
-import { TradeMessages } from "./tradeMessages";
 import { ServiceHost } from "./serviceProfile";
 import {
 	NotReleasedHandler,
@@ -17,6 +16,7 @@ import {
 import { StoreContext, storeOpener } from "./stores";
 import { Trader } from "./storeTypes";
 import { trade, TradeAnswer } from "./trade";
+import { TradeMessages } from "./tradeMessages";
 import { Versions } from "./versions";
 
 const CHOICES = new Set<unknown>(["Repeat", "Cancel", "ForceLoad", "Steal"]);

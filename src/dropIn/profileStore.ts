@@ -1,8 +1,7 @@
-import { checkColon, checkDot, Platform } from "./core";
 import { readView } from "./baseProfile";
+import { checkColon, checkDot, Platform } from "./core";
 import { Emitter } from "./emitter";
 import { Library } from "./library";
-import { TradeMessages } from "./tradeMessages";
 import { StoreHost } from "./storeProfile";
 import { StoreContext, storeOpener } from "./stores";
 import {
@@ -14,6 +13,7 @@ import {
 	Trader,
 } from "./storeTypes";
 import { trade, TradeAnswer } from "./trade";
+import { TradeMessages } from "./tradeMessages";
 import { Versions } from "./versions";
 
 class Store<T extends object, M> implements StoreOfProfiles<T, M> {

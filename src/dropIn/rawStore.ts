@@ -1,6 +1,6 @@
 import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store } from "./core";
 import { Library } from "./library";
-import { MockEntry, KeyValueStore, MockStore } from "./mockStore";
+import { KeyValueStore, MockEntry, MockStore } from "./mockStore";
 
 /** Identifies a DataStore, or its in-memory mock. */
 export interface StoreId {

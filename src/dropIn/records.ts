@@ -1,3 +1,4 @@
+import { copyOf } from "./copy";
 import {
 	BatonError,
 	doubling,
@@ -20,14 +21,13 @@ import {
 	retried,
 	RewriteResult,
 	runOutside,
-	withPrefix,
 	updatesOf,
 	Waiting,
 	withId,
 	withoutSession,
+	withPrefix,
 	withUpdates,
 } from "./core";
-import { copyOf } from "./copy";
 import { RecordWithInfo } from "./rawStore";
 import { StoreDriver } from "./storeDriver";
 

@@ -1,22 +1,22 @@
 import {
 	BatonError,
+	CallResult,
 	Carried,
 	Checkpoint,
 	currentRun,
 	deliverPending,
 	findRun,
-	SessionAdapter,
 	FunctionRun,
 	LateChanges,
 	MAX_TIMEOUTS,
 	OpenRequests,
-	CallResult,
 	repairIfTimedOut,
 	Role,
 	runFunction,
 	running,
 	runSteps,
 	sameData,
+	SessionAdapter,
 	SignalConnection,
 	TIMES,
 	unwrapResult,
@@ -26,18 +26,18 @@ import {
 	withWholeLists,
 } from "./core";
 import { Emitter } from "./emitter";
-import { LastLook } from "./scans/lastLook";
-import { LateFields, SessionChanges } from "./warnings/lateFields";
+import { KeyWatch } from "./keyWatches";
 import { Library } from "./library";
-import { ChangeAuthor, Overwrites } from "./warnings/overwrites";
 import { RecordWithInfo } from "./rawStore";
-import { RemovedFields } from "./warnings/removedFields";
 import { TOO_LARGE } from "./report";
 import { Saves } from "./saves";
-import { ScanTarget, Scanner, scannerOf } from "./scans/scanner";
+import { LastLook } from "./scans/lastLook";
+import { Scanner, scannerOf, ScanTarget } from "./scans/scanner";
 import { Snapshots, Tables } from "./scans/snapshots";
 import { LastSaveReason } from "./storeTypes";
-import { KeyWatch } from "./keyWatches";
+import { LateFields, SessionChanges } from "./warnings/lateFields";
+import { ChangeAuthor, Overwrites } from "./warnings/overwrites";
+import { RemovedFields } from "./warnings/removedFields";
 
 const ON_SAVE_WARNING =
 	"Baton: a profile with an OnSave listener may be incomplete between saves, so a crash " +

@@ -1,13 +1,13 @@
-import { Carried, checkColon, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "./core";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
+import { Carried, checkColon, escapeOdd, holderOf, RawRecord, sameData, updatesOf } from "./core";
 import { Emitter } from "./emitter";
 import { fieldsOf } from "./fields";
 import { Updates } from "./globalUpdates";
 import { ProfileHost } from "./profileHost";
 import { RecordWithInfo } from "./rawStore";
-import { LatestTags, ServiceConnection, ServiceMetaData, ServiceProfile } from "./serviceTypes";
 import { ScannedSession, SessionHost } from "./scannedSession";
+import { LatestTags, ServiceConnection, ServiceMetaData, ServiceProfile } from "./serviceTypes";
 import { StoreContext } from "./stores";
 
 type Tags = Map<string, unknown>;

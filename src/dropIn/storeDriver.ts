@@ -1,12 +1,12 @@
-import { checkKey, StoreAdapter, Store, tableWatchOf } from "./core";
+import { checkKey, Store, StoreAdapter, tableWatchOf } from "./core";
 import { Emitter } from "./emitter";
-import { LateFields } from "./warnings/lateFields";
-import { beforeLeaves } from "./playerRemoving";
+import { KeyWatches } from "./keyWatches";
 import { Library } from "./library";
+import { beforeLeaves } from "./playerRemoving";
 import { RawStore, StoreId } from "./rawStore";
 import { ScannedSession } from "./scannedSession";
 import { watchUnlisted } from "./unlisted";
-import { KeyWatches } from "./keyWatches";
+import { LateFields } from "./warnings/lateFields";
 
 /** Seconds that one load by the core waits for a lock. */
 export const LOCK_WAIT_SECONDS = 120;

@@ -1,6 +1,6 @@
-import { Carried, checkColon, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "./core";
 import { BaseProfile } from "./baseProfile";
 import { copyOf } from "./copy";
+import { Carried, checkColon, gameDataIn, GlobalUpdate, holderOf, updatesOf } from "./core";
 import { Emitter } from "./emitter";
 import { ProfileHost } from "./profileHost";
 import { RecordWithInfo } from "./rawStore";

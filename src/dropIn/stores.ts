@@ -1,10 +1,10 @@
-import { checkName, DEFAULT_SCOPE } from "./core";
 import { BoundPosts } from "./boundPosts";
+import { checkName, DEFAULT_SCOPE } from "./core";
 import { Library } from "./library";
 import { Loads } from "./loads";
+import { StoreId } from "./rawStore";
 import { Records } from "./records";
 import { StoreDriver } from "./storeDriver";
-import { StoreId } from "./rawStore";
 
 /** The objects that one of the game's store objects and its profiles use. */
 export interface StoreContext {

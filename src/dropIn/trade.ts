@@ -1,27 +1,27 @@
 import {
+	CallResult,
 	Cooldown,
-	UnlistedEdits,
 	followOutside,
 	logWarning,
 	NESTED_CURE,
 	noteCallSite,
 	Post,
-	CallResult,
 	reportEarlyReturn,
-	withPrefix,
 	TableChange,
 	tradeTables,
+	UnlistedEdits,
 	unwrapResult,
 	valueOf,
 	withCleanup,
+	withPrefix,
 } from "./core";
 import { Library } from "./library";
-import { TradeMessages } from "./tradeMessages";
-import { ChangeAuthor, COMMIT_CURE } from "./warnings/overwrites";
 import { hostOf, ProfileHost } from "./profileHost";
 import { scannerOf } from "./scans/scanner";
 import { TradeProblem } from "./storeTypes";
+import { TradeMessages } from "./tradeMessages";
 import { problems } from "./unlisted";
+import { ChangeAuthor, COMMIT_CURE } from "./warnings/overwrites";
 
 export type TradeAnswer = LuaTuple<[isStored: boolean, problem?: TradeProblem]>;
 

@@ -1,7 +1,7 @@
-import { addReachable, BatonError, UnlistedEdits, Platform } from "./core";
-import { ChangeAuthor, COMMIT_CURE } from "./warnings/overwrites";
-import { scannerOf } from "./scans/scanner";
+import { addReachable, BatonError, Platform, UnlistedEdits } from "./core";
 import { ScannedSession } from "./scannedSession";
+import { scannerOf } from "./scans/scanner";
+import { ChangeAuthor, COMMIT_CURE } from "./warnings/overwrites";
 
 const CAUSES = {
 	ended: "whose session has ended. Check IsActive() first",

@@ -1,4 +1,4 @@
-import { ConditionVariable, checkColon, inOwnThread, logWarning, VersionInfo, VersionPages } from "./core";
+import { checkColon, ConditionVariable, inOwnThread, logWarning, VersionInfo, VersionPages } from "./core";
 import { StoreDriver } from "./storeDriver";
 
 export type VersionRange = readonly [

@@ -1,12 +1,12 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
-import { gameLine } from "../util/gameLine";
 import { reportBug } from "../util/diagnostics/invariant";
-import { Closable, closeOpenDrafts, noYield, openDrafts, CallResult, Savepoint } from "../util/noYield";
-import { deliverPending, events } from "./pendingEvents";
-import { scriptTimeoutsOf, TIMEOUT_ERROR, warnOfTimeout } from "../util/threads/scriptTimeouts";
 import { warnOnce } from "../util/diagnostics/warnings";
+import { gameLine } from "../util/gameLine";
+import { CallResult, Closable, closeOpenDrafts, noYield, openDrafts, Savepoint } from "../util/noYield";
+import { scriptTimeoutsOf, TIMEOUT_ERROR, warnOfTimeout } from "../util/threads/scriptTimeouts";
+import { deliverPending, events } from "./pendingEvents";
 
 /**
  * What a function of the game runs for:

@@ -1,6 +1,6 @@
-import { findRun, FunctionRun, isAllOrNothing, isStrict } from "./functionRun";
 import { WarningCode } from "../util/diagnostics/warningCodes";
 import { Subject, warnOnce } from "../util/diagnostics/warnings";
+import { findRun, FunctionRun, isAllOrNothing, isStrict } from "./functionRun";
 
 /** A mistake in a function of the game. */
 export interface Mistake {

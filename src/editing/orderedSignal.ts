@@ -1,7 +1,7 @@
 import { TaskLibrary } from "../platform/platform";
+import { Listener, notify, Signal } from "../util/signal";
 import { findRun, FunctionRun, isUndone, running, withoutEffect } from "./functionRun";
 import { deliverLater, events } from "./pendingEvents";
-import { Listener, notify, Signal } from "../util/signal";
 
 /** One call of a listener. */
 interface Call {

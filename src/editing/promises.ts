@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { errorText } from "../util/errorText";
-import { findRun, isStrict, running } from "./functionRun";
 import { gameLine, noteCallSite } from "../util/gameLine";
+import { findRun, isStrict, running } from "./functionRun";
 import { reportMistake } from "./mistakes";
 
 /** The methods of roblox-lua-promise. A game can have several copies of it, so Baton recognizes no single class. */

@@ -1,9 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { FunctionRun, isAllOrNothing, runsAroundEdit } from "./functionRun";
-import { gameCallsOf, SHUTDOWN_CURE } from "../util/threads/gameCalls";
-import { gameLine, UNKNOWN_LINE } from "../util/gameLine";
 import { logWarning } from "../util/diagnostics/warnings";
+import { gameLine, UNKNOWN_LINE } from "../util/gameLine";
+import { gameCallsOf, SHUTDOWN_CURE } from "../util/threads/gameCalls";
+import { FunctionRun, isAllOrNothing, runsAroundEdit } from "./functionRun";
 
 /** The limit on individual warnings per period, so that a loop cannot flood the output. */
 const MAX_TOLD = 20;

@@ -1,11 +1,11 @@
-import { Platform } from "../platform/platform";
-import { FunctionRun, hasEditedOthers } from "./functionRun";
-import { gameLine } from "../util/gameLine";
-import { Mistake, reportMistake } from "./mistakes";
-import { sameData } from "../util/sameData";
-import { warnOnce } from "../util/diagnostics/warnings";
-import { pathSegment } from "../data/check/unstorable";
 import { MAX_DEPTH } from "../data/check/sizeInfo";
+import { pathSegment } from "../data/check/unstorable";
+import { Platform } from "../platform/platform";
+import { warnOnce } from "../util/diagnostics/warnings";
+import { gameLine } from "../util/gameLine";
+import { sameData } from "../util/sameData";
+import { FunctionRun, hasEditedOthers } from "./functionRun";
+import { Mistake, reportMistake } from "./mistakes";
 
 // Warnings for a game's function whose return value does not have the intended effect. They are deduplicated by source
 // line, since games often create a new closure for each call. Nothing here yields.

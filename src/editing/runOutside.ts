@@ -1,9 +1,9 @@
 import { Platform } from "../platform/platform";
-import { findRun, FunctionRun, isUndone, repairIfTimedOut, running, warnOfKeptEdits } from "./functionRun";
 import { gameLine } from "../util/gameLine";
 import { isUndoable } from "../util/noYield";
 import { inOwnThread } from "../util/threads/ownThread";
 import { Waiter } from "../util/waiter";
+import { findRun, FunctionRun, isUndone, repairIfTimedOut, running, warnOfKeptEdits } from "./functionRun";
 
 /**
  * Runs `body`, the work of the public call `what`, whose writes would outlast a rollback (rule E25). Throws inside a

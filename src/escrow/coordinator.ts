@@ -1,29 +1,29 @@
 import { writableCopy } from "../editing/copies";
+import { followOutside } from "../editing/runOutside";
 import { BatonError } from "../errors";
 import { StoredRequest } from "../record/openRequests";
 import { undefinedEscrow } from "../record/recordErrors";
 import { err, ok, Result } from "../result";
-import { OTHER_FORMAT } from "../session/writes/writeSequence";
 import { Session } from "../session/session";
-import { followOutside } from "../editing/runOutside";
+import { OTHER_FORMAT } from "../session/writes/writeSequence";
+import { logWarning } from "../util/diagnostics/warnings";
 import { errorText } from "../util/errorText";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/diagnostics/warnings";
 import {
 	abortedRequest,
+	failedSettlement,
+	RequestLocation,
 	tooManyRequests,
 	undecidedRequest,
 	unresolvedRequest,
 	unsavedPayment,
-	failedSettlement,
-	RequestLocation,
 } from "./escrowErrors";
+import { EscrowKind, KeyVerdict, validateValue } from "./escrowKind";
+import { escrowThreadsOf } from "./escrowThreads";
 import { FinalVerdict } from "./keyQueue";
-import { validateValue, KeyVerdict, EscrowKind } from "./escrowKind";
 import { hasStored, Payer, Payers } from "./payer";
 import { newRequestId } from "./requestId";
 import { EscrowOutcome } from "./types";
-import { escrowThreadsOf } from "./escrowThreads";
 
 const MAX_OPEN = 50;
 /** Seconds after the payment at which an undecided request is withdrawn, and at which `run` returns at the latest. */

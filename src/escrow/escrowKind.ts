@@ -6,7 +6,7 @@ import { Platform } from "../platform/platform";
 import { StoredRequest } from "../record/openRequests";
 import { err, ok, Result } from "../result";
 import { perPlatform } from "../util/perPlatform";
-import { unstorableValue, RequestLocation } from "./escrowErrors";
+import { RequestLocation, unstorableValue } from "./escrowErrors";
 import { FinalVerdict, QueuedRequest } from "./keyQueue";
 import { SharedKeys } from "./sharedKeys";
 

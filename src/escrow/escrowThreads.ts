@@ -1,7 +1,7 @@
 import { serverState } from "../driver/serverState";
 import { Platform } from "../platform/platform";
-import { ConditionVariable } from "../util/threads/conditionVariable";
 import { perPlatform } from "../util/perPlatform";
+import { ConditionVariable } from "../util/threads/conditionVariable";
 import { SHUTDOWN } from "../util/timing";
 
 /** Tracks a server's escrow threads, so that shutdown can wait for them. */

@@ -1,9 +1,9 @@
+import { resultOf } from "../editing/promises";
 import { isFailure, looksLikeNewData, seemsToRefuse, warnOfIgnoredData } from "../editing/resultChecks";
 import { Platform } from "../platform/platform";
 import { Checkpoint } from "../util/checkpoint";
-import { gameLine, attributeTo } from "../util/gameLine";
-import { resultOf } from "../editing/promises";
 import { warnOnce } from "../util/diagnostics/warnings";
+import { attributeTo, gameLine } from "../util/gameLine";
 import { ignoredResult, missingRefund } from "./escrowErrors";
 import { EscrowSteps } from "./escrowKind";
 

@@ -3,13 +3,13 @@ import { ResolverContext } from "../recovery/context";
 import { ConditionVariable } from "../util/threads/conditionVariable";
 import { runRestartable } from "../util/threads/restartable";
 import { BackOff, doubling, pauseAfter } from "../util/threads/retry";
-import { Waiter } from "../util/waiter";
 import { keepWorking } from "../util/threads/worker";
+import { Waiter } from "../util/waiter";
 import { Archive } from "./archive";
 import { crowdedOut } from "./escrowErrors";
-import { Batch, KeyUpdater, TrackedRequest } from "./keyUpdater";
-import { ANSWER_BYTES, KeyRequest, KeyUpdate, Verdict } from "./keyUpdate";
 import { escrowThreadsOf } from "./escrowThreads";
+import { ANSWER_BYTES, KeyRequest, KeyUpdate, Verdict } from "./keyUpdate";
+import { Batch, KeyUpdater, TrackedRequest } from "./keyUpdater";
 
 /** How long a turn waits for requests whose payment is being saved, in seconds. */
 const GATHER_SECONDS = 0.5;

@@ -6,13 +6,13 @@ import { asTransform } from "../record/shape";
 import { secondsUntilSpare } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { ConflictResolver } from "../recovery/conflictResolver";
-import { KeyMemory, AttemptFacts, AttemptResult } from "../recovery/request";
 import { ResolverContext } from "../recovery/context";
+import { AttemptFacts, AttemptResult, KeyMemory } from "../recovery/request";
 import { ok, Result } from "../result";
 import { invariant } from "../util/diagnostics/invariant";
 import { Operation } from "../util/threads/operation";
 import { loadedKey } from "./escrowErrors";
-import { KeyRequest, KeyUpdate, updateKey, KeyUpdateInput, updateMissingKey } from "./keyUpdate";
+import { KeyRequest, KeyUpdate, KeyUpdateInput, updateKey, updateMissingKey } from "./keyUpdate";
 
 /** An `KeyRequest` whose `grantedOn` is updated by each transform run that grants it. */
 export interface TrackedRequest extends KeyRequest {

@@ -1,13 +1,13 @@
 import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
 import { driverOf, DropInDriver, DropInSession, sessionOf } from "../dropIn/forEscrows";
+import { Role } from "../editing/functionRun";
 import { BatonError } from "../errors";
 import { OpenRequests, requestsIn } from "../record/openRequests";
 import { edited } from "../session/edits/editing";
 import { OpenProfile } from "../session/openProfile";
 import { releasedProfile } from "../session/profileErrors";
 import { Session } from "../session/session";
-import { Role } from "../editing/functionRun";
 
 /** Edits a player's data in place and returns the new open requests, or undefined to discard the edit. */
 export type PayerChange = (data: object) => OpenRequests | undefined;

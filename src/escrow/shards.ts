@@ -4,10 +4,10 @@ import { invalidRecord } from "../record/recordErrors";
 import { asTransform, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { err, ok, Result } from "../result";
-import { runAll } from "../util/threads/parallel";
-import { perPlatform } from "../util/perPlatform";
-import { SharedCall } from "../util/threads/sharedCall";
 import { logWarning } from "../util/diagnostics/warnings";
+import { perPlatform } from "../util/perPlatform";
+import { runAll } from "../util/threads/parallel";
+import { SharedCall } from "../util/threads/sharedCall";
 import { otherShards } from "./escrowErrors";
 import { SharedKeys } from "./sharedKeys";
 

@@ -3,11 +3,11 @@ import { ok, Result } from "../result";
 import { retried } from "../util/threads/operation";
 import { runAll } from "../util/threads/parallel";
 import { quickFor } from "../util/threads/retry";
+import { EscrowKind, EscrowSteps, KeyVerdict, Requester } from "./escrowKind";
 import { FinalVerdict } from "./keyQueue";
-import { Requester, KeyVerdict, EscrowKind, EscrowSteps } from "./escrowKind";
+import { Grant } from "./keyUpdate";
 import { nextSerial, ShardData, shardKey, Shards, StockSize } from "./shards";
 import { SharedKeys } from "./sharedKeys";
-import { Grant } from "./keyUpdate";
 
 /**
  * The `EscrowKind` for `Baton.stock`. Each shard sells its own serial numbers, and a request tries shards until one has a

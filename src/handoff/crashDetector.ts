@@ -1,16 +1,16 @@
-import { Platform } from "../platform/platform";
-import { Evidence } from "./evidence";
-import { Presence } from "./presence";
 import { BatonError } from "../errors";
+import { Platform } from "../platform/platform";
 import { StoredLock } from "../record/types";
 import { ok, Result } from "../result";
-import { PrimaryRead } from "../wal/primaryLog";
+import { servedAt } from "../util/pace";
+import { Operation } from "../util/threads/operation";
+import { Worker } from "../util/threads/worker";
+import { MOMENT_SECONDS, PROOF } from "../util/timing";
 import { FoundTails, Generation } from "../wal/generation";
 import { PeerTails } from "../wal/peerTails";
-import { Operation } from "../util/threads/operation";
-import { servedAt } from "../util/pace";
-import { MOMENT_SECONDS, PROOF } from "../util/timing";
-import { Worker } from "../util/threads/worker";
+import { PrimaryRead } from "../wal/primaryLog";
+import { Evidence } from "./evidence";
+import { Presence } from "./presence";
 
 /** The number of poll times to remember. They span more than the longest silence that a proof needs. */
 const MAX_POLLS = 64;

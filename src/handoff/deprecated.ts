@@ -1,8 +1,8 @@
 import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { Result } from "../result";
-import { FoundTails, Generation, LockedKey } from "../wal/generation";
 import { Signal } from "../util/signal";
+import { FoundTails, Generation, LockedKey } from "../wal/generation";
 import { MemorySet } from "./memoryDriver";
 import { RequestMessage } from "./wire";
 

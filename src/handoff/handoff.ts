@@ -1,10 +1,10 @@
 import { Platform } from "../platform/platform";
 import { checkColon, checkDot } from "../util/callStyle";
+import { logWarning } from "../util/diagnostics/warnings";
 import { isA, optionProblems, Rules } from "../util/options";
 import { perPlatform } from "../util/perPlatform";
 import { JobPriority, SchedulerLike } from "../util/threads/scheduler";
 import { HEARTBEAT } from "../util/timing";
-import { logWarning } from "../util/diagnostics/warnings";
 import {
 	ReleasedLifeWatch,
 	ReleasedPeers,

@@ -1,8 +1,8 @@
 import { Platform } from "../platform/platform";
-import { WriteAheadLog } from "../wal/writeAheadLog";
 import { Job, JobPriority, SchedulerLike } from "../util/threads/scheduler";
 import { HEARTBEAT } from "../util/timing";
 import { Waiter } from "../util/waiter";
+import { WriteAheadLog } from "../wal/writeAheadLog";
 import { Presence } from "./presence";
 
 /**

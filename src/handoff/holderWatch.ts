@@ -3,12 +3,12 @@ import { Store } from "../backend/store";
 import { Platform } from "../platform/platform";
 import { isLoggedReleaseOf } from "../record/tail";
 import { StoredLock } from "../record/types";
-import { Evidence } from "./evidence";
-import { Handoff, internalsOf } from "./handoff";
-import { evidenceOf, isFresh, CrashDetector } from "./crashDetector";
-import { tailIn } from "../wal/generation";
 import { Operation } from "../util/threads/operation";
 import { HANDOFF, PROOF } from "../util/timing";
+import { tailIn } from "../wal/generation";
+import { CrashDetector, evidenceOf, isFresh } from "./crashDetector";
+import { Evidence } from "./evidence";
+import { Handoff, internalsOf } from "./handoff";
 import { reserveHttpPoll } from "./httpPolls";
 
 /**

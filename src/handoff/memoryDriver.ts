@@ -4,7 +4,7 @@ import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
 import { checkColon } from "../util/callStyle";
 import { healthMonitorOf } from "../util/diagnostics/healthMonitor";
-import { ServiceCallResult, CallHooks, callService, Patience, RetryOptions } from "./serviceCall";
+import { CallHooks, callService, Patience, RetryOptions, ServiceCallResult } from "./serviceCall";
 
 /** The result of one run of an update's transform. */
 interface TransformRun<T> {

@@ -2,9 +2,9 @@ import { BatonError } from "../errors";
 import { Connection, Platform, ReceivedMessage } from "../platform/platform";
 import { Result, err, ok } from "../result";
 import { checkColon } from "../util/callStyle";
+import { logWarning } from "../util/diagnostics/warnings";
 import { errorText } from "../util/errorText";
 import { inOwnThread } from "../util/threads/ownThread";
-import { logWarning } from "../util/diagnostics/warnings";
 import { awaitPublishTurn } from "./publishPace";
 import { callService, RetryOptions } from "./serviceCall";
 

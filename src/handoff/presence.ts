@@ -1,15 +1,15 @@
 import { isMemoryFull } from "../backend/robloxErrors";
-import { reasonOf } from "../util/causes";
-import { logWarning } from "../util/diagnostics/warnings";
-import { MemorySet } from "./memoryDriver";
-import { PresenceMaps, PresenceStore } from "./presenceMaps";
 import { withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { Result } from "../result";
+import { reasonOf } from "../util/causes";
 import { invariant } from "../util/diagnostics/invariant";
+import { logWarning } from "../util/diagnostics/warnings";
 import { Pace } from "../util/pace";
 import { HEARTBEAT, PROOF } from "../util/timing";
 import { Waiter } from "../util/waiter";
+import { MemorySet } from "./memoryDriver";
+import { PresenceMaps, PresenceStore } from "./presenceMaps";
 
 /** The name of the MemoryStore map that holds every server's heartbeat. */
 export const PRESENCE_MAP = "CKPresence";

@@ -2,11 +2,12 @@ import { withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { reasonOf } from "../util/causes";
 import { healthMonitorOf } from "../util/diagnostics/healthMonitor";
-import { HANDOFF } from "../util/timing";
 import { logWarning, warnOnce } from "../util/diagnostics/warnings";
+import { HANDOFF } from "../util/timing";
 import { Drivers } from "./drivers";
 import { HintSender } from "./hintSender";
 import { MessageDriver, Subscription } from "./messageDriver";
+import { RequestBox } from "./requestBox";
 import {
 	AckMessage,
 	HintMessage,
@@ -18,7 +19,6 @@ import {
 	RequestMessage,
 	topicOf,
 } from "./wire";
-import { RequestBox } from "./requestBox";
 
 /**
  * Sends a server's release requests, replies and hints, and passes incoming ones to its drivers. `Handoff` documents

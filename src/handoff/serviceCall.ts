@@ -1,10 +1,10 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
+import { Pace } from "../util/pace";
 import { ConditionVariable } from "../util/threads/conditionVariable";
 import { retried } from "../util/threads/operation";
 import { inOwnThread } from "../util/threads/ownThread";
-import { Pace } from "../util/pace";
 import { USUAL_SECONDS } from "../util/timing";
 
 /** The retry options of `MemoryDriver` and `MessageDriver`. */

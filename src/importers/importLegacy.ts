@@ -1,6 +1,6 @@
+import { settledValue } from "../editing/promises";
 import { deepClone } from "../util/deepClone";
 import { noYield } from "../util/noYield";
-import { settledValue } from "../editing/promises";
 
 /** A session lock that another library holds on a record. */
 export interface LegacyLock {

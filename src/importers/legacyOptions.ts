@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
+import { logWarning } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber } from "../util/options";
-import { logWarning } from "../util/diagnostics/warnings";
 import { checkedIds } from "./importLegacy";
 
 /** Options of `fromProfileStore`, `fromLapis` and `fromDataStore2`. */

@@ -1,8 +1,8 @@
 import { robloxErrorKind } from "../backend/robloxErrors";
 import { Platform } from "../platform/platform";
+import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { noYield } from "../util/noYield";
 import { withinSeconds } from "../util/threads/timeLimit";
-import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { BoardEntry, BoardStore, CALL_SECONDS, Score } from "./boardStore";
 
 /** Computes and writes the scores of one leaderboard, and warns if either fails. */

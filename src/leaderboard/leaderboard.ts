@@ -1,12 +1,12 @@
 import { NAME_BYTES, checkName } from "../backend/limits";
+import { DeepReadonly } from "../data/deepReadonly";
 import { DataDriver, partsOf } from "../driver/dataDriver";
 import { ErasureTemplate } from "../driver/erase";
-import { DeepReadonly } from "../data/deepReadonly";
 import { ok, Result } from "../result";
 import { checkColon, checkDot } from "../util/callStyle";
-import { gameCallsOf } from "../util/threads/gameCalls";
-import { isA, optionProblems } from "../util/options";
 import { logWarning } from "../util/diagnostics/warnings";
+import { isA, optionProblems } from "../util/options";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { Board } from "./board";
 import { BoardStore, MAX_PLACES, RankedUser } from "./boardStore";
 import { Publisher } from "./publisher";

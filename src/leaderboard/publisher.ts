@@ -3,12 +3,12 @@ import { peek } from "../driver/peeking";
 import { Platform } from "../platform/platform";
 import { sentAt } from "../record/inbox/messageIds";
 import { StoredRecord } from "../record/types";
-import { ConditionVariable } from "../util/threads/conditionVariable";
 import { logWarning } from "../util/diagnostics/warnings";
+import { ConditionVariable } from "../util/threads/conditionVariable";
 import { Board } from "./board";
+import { endOfWeek, weekOf } from "./boardStore";
 import { UserEntries } from "./userEntries";
 import { UserSync } from "./userSync";
-import { endOfWeek, weekOf } from "./boardStore";
 
 /** The interval between score syncs for a user whose profile is open here, and for any other user. */
 const SESSION_PACE_SECONDS = 60;

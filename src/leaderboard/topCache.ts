@@ -1,9 +1,9 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
+import { logWarning } from "../util/diagnostics/warnings";
 import { withinSeconds } from "../util/threads/timeLimit";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/diagnostics/warnings";
 import { BoardStore, CALL_SECONDS, RankedUser } from "./boardStore";
 
 /** Seconds from one read of a list to the next, whether it worked or not. */

@@ -1,14 +1,14 @@
 import { RecordInfo, Transform } from "../backend/backend";
 import { WRITE_BYTES } from "../backend/throughput";
-import { BatonError } from "../errors";
-import { asTransform, recordIn } from "../record/shape";
-import { flush, FlushDecision } from "../record/flush";
 import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
+import { flush, FlushDecision } from "../record/flush";
+import { asTransform, recordIn } from "../record/shape";
 import { COPIES, secondsUntilFlush, secondsUntilWritable } from "../record/traffic";
 import { StoredRecord } from "../record/types";
 import { ConflictResolver } from "../recovery/conflictResolver";
-import { KeyMemory, AttemptFacts, NextTry, AttemptResult } from "../recovery/request";
 import { ResolverContext } from "../recovery/context";
+import { AttemptFacts, AttemptResult, KeyMemory, NextTry } from "../recovery/request";
 import { err, ok, Result } from "../result";
 import { KeyTraffic, storedBytes } from "../session/writes/keyTraffic";
 import { WriteQueue } from "../session/writes/writeQueue";

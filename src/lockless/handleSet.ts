@@ -1,8 +1,8 @@
-import { TaskLibrary } from "../platform/platform";
 import { DeepReadonly } from "../data/deepReadonly";
+import { EventQueue, OrderedSignal } from "../editing/orderedSignal";
+import { TaskLibrary } from "../platform/platform";
 import { DataField } from "../session/edits/dataField";
 import { checkColon } from "../util/callStyle";
-import { EventQueue, OrderedSignal } from "../editing/orderedSignal";
 import { Signal, BatonConnection } from "../util/signal";
 
 /** What a lockless profile keeps up to date in each caller's handle. */

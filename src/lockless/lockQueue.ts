@@ -1,7 +1,7 @@
 import { callService, RetryOptions } from "../handoff/serviceCall";
 import { HashMap, Platform } from "../platform/platform";
-import { UnchangedTimer } from "../util/unchangedTimer";
 import { warnOnce } from "../util/diagnostics/warnings";
+import { UnchangedTimer } from "../util/unchangedTimer";
 import { crowdedKey, MANY_WRITERS } from "./locklessErrors";
 
 /** The MemoryStore hash map that holds a queue for each contended key, with one ticket per waiting server. */

@@ -1,11 +1,11 @@
+import { isInStrictCommit, running } from "../editing/functionRun";
 import { ResolverContext } from "../recovery/context";
 import { dataRedirectOf } from "../session/edits/dataField";
 import { DraftOwner, JoinedDraft, StagedData, unownedDraft } from "../session/edits/editing";
-import { isInStrictCommit, running } from "../editing/functionRun";
+import { warnOnce } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { openDrafts } from "../util/noYield";
 import { sameData } from "../util/sameData";
-import { warnOnce } from "../util/diagnostics/warnings";
 import { Handle, HandleSet } from "./handleSet";
 
 /** A check compares the whole draft, so after this many reads, only each power of two is checked. */

@@ -1,7 +1,7 @@
-import { Draft, EditPath } from "../session/edits/editing";
-import { FieldOf, NumberFieldOf } from "../session/edits/fields";
 import { DeepReadonly } from "../data/deepReadonly";
 import { Result } from "../result";
+import { Draft, EditPath } from "../session/edits/editing";
+import { FieldOf, NumberFieldOf } from "../session/edits/fields";
 import { BatonSignal } from "../util/signal";
 
 /**

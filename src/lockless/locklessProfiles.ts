@@ -1,10 +1,10 @@
 import { BatonError } from "../errors";
 import { ResolverContext } from "../recovery/context";
 import { err, ok, Result } from "../result";
-import { ConditionVariable } from "../util/threads/conditionVariable";
 import { Autosave } from "../session/writes/autosave";
-import { gameCallsOf } from "../util/threads/gameCalls";
 import { logWarning } from "../util/diagnostics/warnings";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { LocklessHandle } from "./locklessHandle";
 import { OpenLockless } from "./openLockless";
 

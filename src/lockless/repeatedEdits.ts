@@ -1,7 +1,7 @@
 import { FunctionRun, hasEditedOthers, isAllOrNothing } from "../editing/functionRun";
-import { gameLine } from "../util/gameLine";
 import { reportMistake } from "../editing/mistakes";
 import { Subject } from "../util/diagnostics/warnings";
+import { gameLine } from "../util/gameLine";
 
 /** The updates that have changed another profile. Each call of `edit` or `update` queues a function of its own. */
 const withEffects = new WeakSet<Callback>();

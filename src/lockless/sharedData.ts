@@ -1,11 +1,4 @@
-import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
-import { StoredRecord } from "../record/types";
-import { ResolverContext } from "../recovery/context";
-import { Err, err, ok, Result } from "../result";
-import { Commit, CommitView } from "../session/commits/commit";
-import { unlistedEditsOf } from "../session/unlistedEdits";
-import { ConditionVariable } from "../util/threads/conditionVariable";
 import {
 	afterRollback,
 	currentRun,
@@ -16,14 +9,21 @@ import {
 	runFunction,
 	running,
 } from "../editing/functionRun";
-import { CallResult, valueOf } from "../util/noYield";
 import { deliverPending, events } from "../editing/pendingEvents";
 import { resultOf } from "../editing/promises";
-import { sameData } from "../util/sameData";
-import { MAX_TIMEOUTS, TIMEOUT_ERROR } from "../util/threads/scriptTimeouts";
-import { FLUSH } from "../util/timing";
+import { BatonError } from "../errors";
+import { StoredRecord } from "../record/types";
+import { ResolverContext } from "../recovery/context";
+import { Err, err, ok, Result } from "../result";
+import { Commit, CommitView } from "../session/commits/commit";
+import { unlistedEditsOf } from "../session/unlistedEdits";
 import { WarningCode } from "../util/diagnostics/warningCodes";
 import { logWarning, warnOnce } from "../util/diagnostics/warnings";
+import { CallResult, valueOf } from "../util/noYield";
+import { sameData } from "../util/sameData";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { MAX_TIMEOUTS, TIMEOUT_ERROR } from "../util/threads/scriptTimeouts";
+import { FLUSH } from "../util/timing";
 import { HandleSet } from "./handleSet";
 import { LocklessDrafts } from "./locklessDrafts";
 import { crowdedKey, droppedUpdate, MANY_WRITERS, refusedUpdates, unansweredFlush } from "./locklessErrors";

@@ -2,8 +2,8 @@ import { StoredMessage, StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
 import { readShape } from "../recovery/reading";
 import { runAll } from "../util/threads/parallel";
-import { COMMIT, MESSAGES } from "../util/timing";
 import { keepWorking } from "../util/threads/worker";
+import { COMMIT, MESSAGES } from "../util/timing";
 
 /** The `MESSAGES.poll` intervals before each check of a message. The last check aborts an undecided transaction. */
 const ROUNDS = [1, 3, 7, math.ceil(COMMIT.coordinator / MESSAGES.poll) - 11];

@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { gameCallsOf, SHUTDOWN_CURE } from "../util/threads/gameCalls";
 import { warnOnce } from "../util/diagnostics/warnings";
+import { gameCallsOf, SHUTDOWN_CURE } from "../util/threads/gameCalls";
 
 /**
  * Returns the error for a message that is sent after its store has begun to close. It also warns, once for each key,

@@ -12,7 +12,7 @@ import { HANDOFF } from "../util/timing";
 import { Waiter } from "../util/waiter";
 import { BoundWatch, isWaiting } from "./boundWatch";
 import { refuseLateSend } from "./lateSend";
-import { Outbox, ConfirmedSend, CommitSend } from "./outbox";
+import { CommitSend, ConfirmedSend, Outbox } from "./outbox";
 
 /** What messages need of a driver's other parts. */
 export interface MessengerContext {

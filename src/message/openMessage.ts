@@ -1,11 +1,11 @@
+import { noteEffect } from "../editing/functionRun";
+import { followOutside } from "../editing/runOutside";
 import { UserLike } from "../platform/user";
 import { Result } from "../result";
 import { checkColon } from "../util/callStyle";
-import { followOutside } from "../editing/runOutside";
-import { noteEffect } from "../editing/functionRun";
+import { checkOptions, isNumber, Rules, textUpTo } from "../util/options";
 import { gameCallsOf } from "../util/threads/gameCalls";
 import { inOwnThread } from "../util/threads/ownThread";
-import { checkOptions, isNumber, Rules, textUpTo } from "../util/options";
 import { Message, SendOptions } from "./message";
 import { Messenger } from "./messenger";
 

@@ -3,20 +3,20 @@ import { isKeyThrottled } from "../backend/throughput";
 import { BatonError } from "../errors";
 import { FoundElsewhere } from "../importers/importLegacy";
 import { isAmong } from "../record/inbox/messageIds";
-import { invalidRecord, lockedByLegacy } from "../record/recordErrors";
 import { SendDecision, SendOutcome, SentMessage, sendTo } from "../record/inbox/sendTo";
+import { invalidRecord, lockedByLegacy } from "../record/recordErrors";
 import { recordIn } from "../record/shape";
 import { StoredMessage, StoredRecord } from "../record/types";
 import { claimOf, ResolverContext } from "../recovery/context";
 import { findLegacyData } from "../recovery/legacyLookup";
 import { err, ok, Result } from "../result";
 import { reasonOf } from "../util/causes";
+import { logWarning } from "../util/diagnostics/warnings";
 import { ConditionVariable } from "../util/threads/conditionVariable";
 import { Operation, retried } from "../util/threads/operation";
-import { MESSAGES } from "../util/timing";
 import { inOwnThread } from "../util/threads/ownThread";
+import { MESSAGES } from "../util/timing";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/diagnostics/warnings";
 import { InboxWrite, writeInbox } from "./inboxWrite";
 
 /** How long a message queues before it may be kept in its sender's record instead, and how often that is rechecked. */

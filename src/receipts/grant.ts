@@ -1,18 +1,18 @@
-import { SessionCommits } from "../session/sessionCommits";
 import { DeepReadonly } from "../data/deepReadonly";
+import { stayOutside } from "../editing/runOutside";
 import { BatonError } from "../errors";
 import { COPIES } from "../record/traffic";
 import { err, ok, Result } from "../result";
+import { SessionCommits } from "../session/sessionCommits";
 import { UnlistedEdits } from "../session/unlistedEdits";
 import { Coordinator } from "../transaction/coordinator";
 import { awaitRoom } from "../transaction/recordSize";
 import { SessionParticipant } from "../transaction/sessionParticipant";
 import { busy } from "../transaction/txErrors";
 import { whileDeciding, whileReserved, withUnlistedEdits } from "../transaction/whileReserved";
-import { stayOutside } from "../editing/runOutside";
+import { warnOnce } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { POLL_SECONDS } from "../util/timing";
-import { warnOnce } from "../util/diagnostics/warnings";
 
 /** A purchase that edits more other profiles than this gets a warning. */
 const MAX_QUIET_GUESTS = 3;

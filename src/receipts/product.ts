@@ -1,10 +1,10 @@
+import { FunctionRun } from "../editing/functionRun";
+import { reportMistake } from "../editing/mistakes";
 import { isNotProcessedYet, reportIgnoredCancel, warnOfReturnedData } from "../editing/resultChecks";
 import { changedBy } from "../session/edits/editing";
-import { unlistedEditsOf } from "../session/unlistedEdits";
 import { OpenProfile } from "../session/openProfile";
-import { FunctionRun } from "../editing/functionRun";
+import { unlistedEditsOf } from "../session/unlistedEdits";
 import { gameLine } from "../util/gameLine";
-import { reportMistake } from "../editing/mistakes";
 import { sameData } from "../util/sameData";
 
 /**

@@ -1,16 +1,16 @@
-import { DataDriver, partsOf } from "../driver/dataDriver";
-import { OpenProfile } from "../session/openProfile";
-import { Profile } from "../session/profile";
-import { BatonError, withPrefix } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
+import { DataDriver, partsOf } from "../driver/dataDriver";
+import { BatonError, withPrefix } from "../errors";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
+import { OpenProfile } from "../session/openProfile";
+import { Profile } from "../session/profile";
 import { checkDot } from "../util/callStyle";
+import { logWarning } from "../util/diagnostics/warnings";
 import { errorText } from "../util/errorText";
-import { noteCallSite, attributeTo } from "../util/gameLine";
+import { attributeTo, noteCallSite } from "../util/gameLine";
 import { checkOptions, isA } from "../util/options";
 import { inOwnThread } from "../util/threads/ownThread";
-import { logWarning } from "../util/diagnostics/warnings";
 import { grant } from "./grant";
 import { runProduct } from "./product";
 

@@ -1,4 +1,3 @@
-import { deepClone } from "../util/deepClone";
 import {
 	formatOf,
 	FoundElsewhere,
@@ -7,6 +6,7 @@ import {
 	LegacyKeyInfo,
 	LegacyRules,
 } from "../importers/importLegacy";
+import { deepClone } from "../util/deepClone";
 import { compareMigrations } from "./migrations";
 import { Claim, Ownership, ownershipOf } from "./ownership";
 import { DecidedTx, FENCED_SEQ, settleDecided, shapeOf } from "./shape";

@@ -1,8 +1,8 @@
 import { BatonError, withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
+import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { noYield } from "../util/noYield";
-import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { Migration, removedDefaults } from "./migrations";
 
 /** Warns of mistakes that would otherwise go unnoticed. Each warning appears once, except for failed loads. */

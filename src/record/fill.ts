@@ -1,13 +1,13 @@
+import { draftOf, fold, Sources } from "../editing/fold";
+import { runFunction } from "../editing/functionRun";
+import { resultOf } from "../editing/promises";
+import { changedPath, warnOfReturnedData } from "../editing/resultChecks";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
-import { runFunction } from "../editing/functionRun";
+import { warnOnce } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { CallResult } from "../util/noYield";
-import { resultOf } from "../editing/promises";
-import { warnOnce } from "../util/diagnostics/warnings";
-import { draftOf, fold, Sources } from "../editing/fold";
-import { changedPath, warnOfReturnedData } from "../editing/resultChecks";
 
 /** The option `fill`. */
 export type Fill = (draft: never) => unknown;

@@ -1,8 +1,8 @@
 import { BatonError } from "../errors";
 import { Result } from "../result";
-import { Admitted, Admission, admissionOf, AdmissionFacts, RecordRules } from "./admission";
+import { Admission, AdmissionFacts, admissionOf, Admitted, RecordRules } from "./admission";
+import { flushNumbersAfter, flushPositionOf } from "./flushNumbers";
 import { DeliveryResult, withDelivered, withInbox } from "./inbox/inbox";
-import { flushPositionOf, flushNumbersAfter } from "./flushNumbers";
 import { Claim } from "./ownership";
 import { StoredLock, StoredRecord } from "./types";
 

@@ -1,4 +1,4 @@
-import { admissionOf, AdmissionFacts, RecordRules } from "./admission";
+import { AdmissionFacts, admissionOf, RecordRules } from "./admission";
 import { shapeOf } from "./shape";
 import { StoredRecord } from "./types";
 

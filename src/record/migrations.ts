@@ -1,8 +1,8 @@
+import { pathSegment } from "../data/check/unstorable";
+import { settledValue } from "../editing/promises";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
 import { noYield } from "../util/noYield";
-import { settledValue } from "../editing/promises";
-import { pathSegment } from "../data/check/unstorable";
 
 /** A step that converts old data to a newer format. */
 export interface Migration {

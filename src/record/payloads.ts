@@ -1,4 +1,4 @@
-import { Validator, InvalidValue } from "../data/check/storable";
+import { InvalidValue, Validator } from "../data/check/storable";
 import { hasEnvelope, withoutRequests, withRequests } from "./openRequests";
 import { Attachments, Codec, Unpacked, withCarried } from "./payload";
 

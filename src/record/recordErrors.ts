@@ -1,7 +1,7 @@
-import { SHARED } from "./migrations";
 import { BatonError, ErrorType } from "../errors";
 import { formatOf, LegacyRules } from "../importers/importLegacy";
 import { DataGate } from "./dataGate";
+import { SHARED } from "./migrations";
 import { StoredLock } from "./types";
 import { holderOf } from "./write";
 

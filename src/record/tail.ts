@@ -1,5 +1,5 @@
-import { withoutMessages } from "./inbox/inbox";
 import { Patch, patched } from "../data/diff/patch";
+import { withoutMessages } from "./inbox/inbox";
 import { Carried, listIn, withCarried } from "./payload";
 import { StoredLock, StoredRecord } from "./types";
 

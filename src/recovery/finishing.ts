@@ -1,17 +1,17 @@
-import { internalsOf } from "../handoff/handoff";
 import { evidenceOf } from "../handoff/crashDetector";
+import { internalsOf } from "../handoff/handoff";
 import { Admitted, admissionOf, Obstacle } from "../record/admission";
 import { asTransform, FENCED_SEQ, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
-import { FoundTails, tailFor, TailKey } from "../wal/generation";
 import { invariant } from "../util/diagnostics/invariant";
 import { SWEEP } from "../util/timing";
+import { FoundTails, tailFor, TailKey } from "../wal/generation";
 import { ConflictResolver } from "./conflictResolver";
-import { KeyMemory, AttemptFacts } from "./request";
 import { ResolverContext } from "./context";
 import { readShape } from "./reading";
+import { AttemptFacts, KeyMemory } from "./request";
 
 type Decision =
 	| { readonly write: StoredRecord; readonly admitted: Admitted }

@@ -1,20 +1,20 @@
 import { Store } from "../backend/store";
+import { DeepReadonly } from "../data/deepReadonly";
 import { BatonError } from "../errors";
 import { internalsOf } from "../handoff/handoff";
-import { heldTimeOf, Shape, shapeOf } from "../record/shape";
-import { DeepReadonly } from "../data/deepReadonly";
 import { Admitted, admissionOf, withTaken } from "../record/admission";
+import { heldTimeOf, Shape, shapeOf } from "../record/shape";
 import { StoredRecord } from "../record/types";
 import { ok, Result } from "../result";
-import { tailFor } from "../wal/generation";
 import { invariant } from "../util/diagnostics/invariant";
+import { logWarning } from "../util/diagnostics/warnings";
 import { retried } from "../util/threads/operation";
 import { Retry } from "../util/threads/retry";
-import { logWarning } from "../util/diagnostics/warnings";
+import { tailFor } from "../wal/generation";
 import { withCommittedMessages } from "./boundMessages";
 import { ConflictResolver } from "./conflictResolver";
-import { KeyMemory } from "./request";
 import { ResolverContext } from "./context";
+import { KeyMemory } from "./request";
 
 /** The result of {@link readThrough}. */
 export interface ReadResult<T extends object> {

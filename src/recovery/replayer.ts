@@ -1,21 +1,21 @@
+import { Platform } from "../platform/platform";
+import { OldCommit, prepareRedo, RedoDecision } from "../record/redo";
 import { asTransform } from "../record/shape";
 import { StoredTail } from "../record/tail";
-import { OldCommit, prepareRedo, RedoDecision } from "../record/redo";
-import { Platform } from "../platform/platform";
 import { Result } from "../result";
-import { RedoRecord } from "../wal/generation";
+import { logWarning } from "../util/diagnostics/warnings";
+import { perPlatform } from "../util/perPlatform";
 import { retried } from "../util/threads/operation";
 import { runAll } from "../util/threads/parallel";
-import { perPlatform } from "../util/perPlatform";
 import { quickFor } from "../util/threads/retry";
 import { COMMIT } from "../util/timing";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/diagnostics/warnings";
+import { RedoRecord } from "../wal/generation";
 import { claimOf, ResolverContext } from "./context";
 import { decideJournal, entryOf, isSettled, journalIn } from "./journal";
 import { MarkerStore } from "./markerStore";
 import { isPointer, Recovery } from "./recovery";
-import { ReplayResult, ReplayFailure, Takeover } from "./takeoverPlan";
+import { ReplayFailure, ReplayResult, Takeover } from "./takeoverPlan";
 
 /** The input of a replay: the redo record from a crashed server's log, and the permission to take its locks. */
 type Case = Takeover & { readonly redo: RedoRecord };

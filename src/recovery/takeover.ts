@@ -1,18 +1,18 @@
+import { CrashDetector, evidenceOf, isFresh } from "../handoff/crashDetector";
 import { Evidence } from "../handoff/evidence";
 import { internalsOf } from "../handoff/handoff";
-import { evidenceOf, isFresh, CrashDetector } from "../handoff/crashDetector";
 import { ServerParts } from "../handoff/serverParts";
 import { TakenLock } from "../record/admission";
 import { lockedElsewhere, refusedTail, unresolvedTransaction } from "../record/recordErrors";
 import { StoredLock } from "../record/types";
 import { ok, Result } from "../result";
+import { PROOF, TAILS } from "../util/timing";
 import { FoundTails, RedoRecord, TailKey } from "../wal/generation";
 import { noteRefusal } from "../wal/spillLog";
-import { PROOF, TAILS } from "../util/timing";
 import { ResolverContext } from "./context";
-import { replayerOf } from "./replayer";
 import { isOutcome } from "./markerStore";
-import { ResolveRequest, NextAction } from "./request";
+import { replayerOf } from "./replayer";
+import { NextAction, ResolveRequest } from "./request";
 import { ReplayResult, nextStep, Takeover, takeoverOf, TakeoverProgress } from "./takeoverPlan";
 import { reportTakenLock } from "./takeoverReport";
 

@@ -1,8 +1,8 @@
 import { Evidence } from "../handoff/evidence";
 import { proofOf, StoppedProof } from "../record/ownership";
 import { TxOutcome } from "../record/shape";
-import { loggedChangesFor, LoggedChanges, tailIn, TailKey } from "../wal/generation";
 import { invariant } from "../util/diagnostics/invariant";
+import { LoggedChanges, loggedChangesFor, tailIn, TailKey } from "../wal/generation";
 
 /** Which lock a write may take and why, together with the holder's logged changes for that record. */
 export interface Takeover extends LoggedChanges {

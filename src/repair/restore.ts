@@ -1,6 +1,6 @@
 import { Transform } from "../backend/backend";
 import { PossibleWrite } from "../backend/possibleWrite";
-import { admissionOf, AdmissionFacts, Obstacle, RecordRules, TakenLock } from "../record/admission";
+import { AdmissionFacts, admissionOf, Obstacle, RecordRules, TakenLock } from "../record/admission";
 import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
 import { isAmong } from "../record/inbox/messageIds";
 import { asTransform, shapeOf } from "../record/shape";

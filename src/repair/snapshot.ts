@@ -4,7 +4,7 @@ import { BatonError } from "../errors";
 import { admissionOf, RecordRules } from "../record/admission";
 import { isKept, withInbox } from "../record/inbox/inbox";
 import { invalidRecord } from "../record/recordErrors";
-import { TxOutcome, settleDecided, shapeOf } from "../record/shape";
+import { settleDecided, shapeOf, TxOutcome } from "../record/shape";
 import { StoredMessage, StoredPointer, StoredRecord } from "../record/types";
 import { isBlank } from "../recovery/erasure";
 import { entryOf, isJournal, Journal } from "../recovery/journal";

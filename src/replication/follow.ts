@@ -2,10 +2,10 @@ import { DataDriver } from "../driver/dataDriver";
 import { isInServer } from "../driver/isInServer";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
-import { errorText } from "../util/errorText";
-import { checkOptions, Rules } from "../util/options";
 import { WarningCode } from "../util/diagnostics/warningCodes";
 import { logWarning } from "../util/diagnostics/warnings";
+import { errorText } from "../util/errorText";
+import { checkOptions, Rules } from "../util/options";
 
 /** Limits the warnings, since a mistake in a game's function repeats for every player and change. */
 const MAX_WARNINGS = 10;

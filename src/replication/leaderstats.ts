@@ -1,11 +1,11 @@
-import { DataDriver } from "../driver/dataDriver";
-import { ShownStat, showStat } from "../platform/instances";
 import { DeepReadonly } from "../data/deepReadonly";
-import { checkDot } from "../util/callStyle";
+import { DataDriver } from "../driver/dataDriver";
 import { withoutEffect } from "../editing/functionRun";
+import { events } from "../editing/pendingEvents";
+import { ShownStat, showStat } from "../platform/instances";
+import { checkDot } from "../util/callStyle";
 import { noYield } from "../util/noYield";
 import { mustBe } from "../util/options";
-import { events } from "../editing/pendingEvents";
 import { checkCall, followProfiles, warningOfFailures, warningOnce } from "./follow";
 
 /** The options of {@link leaderstats}. */

@@ -1,6 +1,6 @@
 import { Platform } from "../platform/platform";
-import { ConditionVariable } from "../util/threads/conditionVariable";
 import { invariant } from "../util/diagnostics/invariant";
+import { ConditionVariable } from "../util/threads/conditionVariable";
 import { Operation } from "../util/threads/operation";
 import { Session } from "./session";
 

@@ -1,6 +1,6 @@
+import { afterRollback } from "../editing/functionRun";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
-import { afterRollback } from "../editing/functionRun";
 import { Waiter } from "../util/waiter";
 import { Backlog, BacklogMember, backlogOf, Snapshot } from "./commits/backlog";
 import { Commit, CommitView } from "./commits/commit";

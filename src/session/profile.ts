@@ -1,9 +1,9 @@
-import { Draft, EditPath } from "./edits/editing";
-import { FieldOf, NumberFieldOf } from "./edits/fields";
-import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
 import { Result } from "../result";
 import { BatonSignal } from "../util/signal";
+import { Draft, EditPath } from "./edits/editing";
+import { FieldOf, NumberFieldOf } from "./edits/fields";
 
 /**
  * The data of one player, or of another key that `driver.load` has opened. This server holds its session lock, and

@@ -1,21 +1,21 @@
 import { refillSeconds } from "../backend/readLimiter";
 import { DeepReadonly } from "../data/deepReadonly";
+import { repairIfTimedOut, running } from "../editing/functionRun";
 import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
 import { LockLoss, writeStatusOf } from "../record/write";
 import { Result } from "../result";
-import { repairIfTimedOut, running } from "../editing/functionRun";
+import { warnOnce } from "../util/diagnostics/warnings";
 import { BackOff } from "../util/threads/retry";
 import { SharedCall } from "../util/threads/sharedCall";
-import { warnOnce } from "../util/diagnostics/warnings";
-import { BlindUpdates } from "./edits/blindUpdates";
 import { SessionContext } from "./context";
-import { KeyTraffic } from "./writes/keyTraffic";
-import { WriteSequence } from "./writes/writeSequence";
+import { BlindUpdates } from "./edits/blindUpdates";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { Profile } from "./profile";
 import { closedBy, hasEnded, SessionState } from "./state";
+import { KeyTraffic } from "./writes/keyTraffic";
+import { WriteSequence } from "./writes/writeSequence";
 
 /** What a {@link SessionInbox} needs from its session. Only `profile.save` yields. */
 export interface InboxHost<T extends object> {

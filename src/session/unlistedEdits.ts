@@ -1,5 +1,3 @@
-import { BatonError } from "../errors";
-import { Platform } from "../platform/platform";
 import {
 	currentRun,
 	EditMode,
@@ -10,9 +8,11 @@ import {
 	runFunction,
 	running,
 } from "../editing/functionRun";
-import { noYield, CallResult } from "../util/noYield";
-import { perPlatform } from "../util/perPlatform";
 import { resultOf } from "../editing/promises";
+import { BatonError } from "../errors";
+import { Platform } from "../platform/platform";
+import { CallResult, noYield } from "../util/noYield";
+import { perPlatform } from "../util/perPlatform";
 import { SessionCommits } from "./sessionCommits";
 
 /**

@@ -1,8 +1,8 @@
-import { withoutTestPlayers } from "../backend/userIds";
 import { RecordInfo } from "../backend/backend";
-import { SHARED } from "../record/migrations";
+import { withoutTestPlayers } from "../backend/userIds";
 import { unescapeOdd } from "../data/oddValues";
 import { profilePurchases } from "../importers/profilePurchases";
+import { SHARED } from "../record/migrations";
 import { Carried, carriedIn, listIn, withCarried } from "../record/payload";
 import { shapeOf } from "../record/shape";
 import { KEPT_IDS, receiptId } from "../record/transactionIds";

@@ -1,3 +1,16 @@
+import { DeepReadonly } from "../data/deepReadonly";
+import { onRollback, runFunction } from "../editing/functionRun";
+import { Mistake, reportMistake } from "../editing/mistakes";
+import { resultOf } from "../editing/promises";
+import { committedCancel, isLikelyCancel, reportEarlyReturn } from "../editing/resultChecks";
+import { BatonError } from "../errors";
+import { LocklessHandle } from "../lockless/locklessHandle";
+import { LocklessProfile } from "../lockless/locklessProfile";
+import { Post } from "../message/carrier";
+import { Message } from "../message/message";
+import { OpenMessage } from "../message/openMessage";
+import { UserLike } from "../platform/user";
+import { Result } from "../result";
 import {
 	copiesArgument,
 	Draft,
@@ -9,25 +22,12 @@ import {
 	StagedData,
 	watchingDrafts,
 } from "../session/edits/editing";
-import { DeepReadonly } from "../data/deepReadonly";
-import { committedCancel, isLikelyCancel, reportEarlyReturn } from "../editing/resultChecks";
-import { LocklessHandle } from "../lockless/locklessHandle";
-import { LocklessProfile } from "../lockless/locklessProfile";
-import { Message } from "../message/message";
-import { Post } from "../message/carrier";
-import { OpenMessage } from "../message/openMessage";
-import { UnlistedEdits } from "../session/unlistedEdits";
 import { noteStored } from "../session/edits/lostWrites";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
-import { BatonError } from "../errors";
-import { UserLike } from "../platform/user";
-import { Result } from "../result";
+import { UnlistedEdits } from "../session/unlistedEdits";
 import { checkColon } from "../util/callStyle";
-import { onRollback, runFunction } from "../editing/functionRun";
-import { Mistake, reportMistake } from "../editing/mistakes";
 import { valueOf } from "../util/noYield";
-import { resultOf } from "../editing/promises";
 import { Participant } from "./participant";
 import { keptProblem } from "./txErrors";
 

@@ -1,8 +1,8 @@
-import { BatonError } from "../errors";
-import { LockOptions } from "../lockless/lockOptions";
-import { LocklessHandle } from "../lockless/locklessHandle";
-import { OpenLockless } from "../lockless/openLockless";
 import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
+import { LocklessHandle } from "../lockless/locklessHandle";
+import { LockOptions } from "../lockless/lockOptions";
+import { OpenLockless } from "../lockless/openLockless";
 import { countKept } from "../record/inbox/kept";
 import {
 	confirmLockless,
@@ -11,7 +11,7 @@ import {
 	prepareLockless,
 	writeAloneLockless,
 } from "../record/locklessRecord";
-import { TxOutcome, shapeOf } from "../record/shape";
+import { shapeOf, TxOutcome } from "../record/shape";
 import { mayHaveDropped } from "../record/transactionIds";
 import { holderOf } from "../record/write";
 import { txTokens } from "../recovery/txLock";

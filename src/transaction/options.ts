@@ -1,7 +1,7 @@
 import { ID_BYTES } from "../record/transactionIds";
 import { Result } from "../result";
-import { Retry } from "../util/threads/retry";
 import { checkOptions, isA, positiveInteger, Rules, seconds, textUpTo } from "../util/options";
+import { Retry } from "../util/threads/retry";
 import { Tx } from "./participant";
 
 /**

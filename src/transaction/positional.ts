@@ -1,11 +1,11 @@
 import { Store } from "../backend/store";
-import { forList } from "../session/edits/editing";
-import { LocklessHandle } from "../lockless/locklessHandle";
 import { DeepReadonly } from "../data/deepReadonly";
+import { resultOf } from "../editing/promises";
+import { LocklessHandle } from "../lockless/locklessHandle";
 import { Result } from "../result";
+import { forList } from "../session/edits/editing";
 import { OpenProfile } from "../session/openProfile";
 import { attributeTo } from "../util/gameLine";
-import { resultOf } from "../editing/promises";
 import { draftOwnerOf, Transactable, TransactionContext } from "./context";
 import { TransactionOptions, TransactionOutcome } from "./options";
 import { transaction } from "./transaction";

@@ -1,11 +1,11 @@
-import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
 import { TxOutcome } from "../record/shape";
 import { hasId, withAllIds } from "../record/transactionIds";
 import { preparing, savingOnce, WriteDecision } from "../record/write";
 import { Commit, CommitView } from "../session/commits/commit";
-import { SessionCommits } from "../session/sessionCommits";
 import { Cooldown } from "../session/commits/cooldown";
+import { SessionCommits } from "../session/sessionCommits";
 import { Cleanup } from "./cleanup";
 import { AloneAnswer, Participant, Tx } from "./participant";
 import { ReservedParticipant } from "./reservedParticipant";

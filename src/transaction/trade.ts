@@ -1,34 +1,33 @@
+import { VALUE_BYTES } from "../backend/limits";
+import { LARGE_BYTES } from "../backend/throughput";
+import { DeepReadonly } from "../data/deepReadonly";
+import { followOutside } from "../editing/runOutside";
+import { BatonError } from "../errors";
+import { ID_BYTES } from "../record/transactionIds";
+import { StoredPointer } from "../record/types";
+import { journalKey } from "../recovery/journal";
+import { removeJournal } from "../recovery/journalStore";
+import { Recovery } from "../recovery/recovery";
+import { err, ok, Result } from "../result";
 import { backlogOf } from "../session/commits/backlog";
 import { Commit } from "../session/commits/commit";
-import { SessionCommits } from "../session/sessionCommits";
 import { Cooldown } from "../session/commits/cooldown";
 import { forPair } from "../session/edits/editing";
 import { OpenProfile } from "../session/openProfile";
 import { Profile } from "../session/profile";
-import { BatonError } from "../errors";
-import { DeepReadonly } from "../data/deepReadonly";
-import { VALUE_BYTES } from "../backend/limits";
-import { LARGE_BYTES } from "../backend/throughput";
+import { SessionCommits } from "../session/sessionCommits";
+import { UnlistedEdits } from "../session/unlistedEdits";
 import { storedBytes } from "../session/writes/keyTraffic";
-import { ID_BYTES } from "../record/transactionIds";
-import { StoredPointer } from "../record/types";
-import { err, ok, Result } from "../result";
 import { noteCallSite } from "../util/gameLine";
 import { checkOptions, textUpTo } from "../util/options";
 import { runAll } from "../util/threads/parallel";
-import { runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
-import { NESTED_CURE, whileDeciding, whileReserved, withUnlistedEdits } from "./whileReserved";
-import { journalKey } from "../recovery/journal";
-import { removeJournal } from "../recovery/journalStore";
-import { TradeParticipant } from "./tradeParticipant";
-import { Recovery } from "../recovery/recovery";
-import { UnlistedEdits } from "../session/unlistedEdits";
-import { followOutside } from "../editing/runOutside";
-import { tradeDecision, RunningTrade } from "./tradeDecision";
-import { outcomeTag, TransactionOutcome } from "./options";
-import { Coordinator } from "./coordinator";
 import { awaitStart } from "./backpressure";
+import { Coordinator } from "./coordinator";
+import { outcomeTag, TransactionOutcome } from "./options";
 import { SessionParticipant } from "./sessionParticipant";
+import { RunningTrade, tradeDecision } from "./tradeDecision";
+import { TradeParticipant } from "./tradeParticipant";
+import { runTwoPhase, TwoPhaseParticipant } from "./twoPhase";
 import {
 	aborted,
 	behindStuck,
@@ -39,6 +38,7 @@ import {
 	undecided,
 	unlessReplayable,
 } from "./txErrors";
+import { NESTED_CURE, whileDeciding, whileReserved, withUnlistedEdits } from "./whileReserved";
 
 /** The bytes reserved in a journal for everything except the two players' data. */
 const JOURNAL_ENVELOPE_BYTES = 32_768;

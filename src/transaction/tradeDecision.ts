@@ -1,5 +1,5 @@
 import { BatonError } from "../errors";
-import { TxOutcome, shapeOf } from "../record/shape";
+import { shapeOf, TxOutcome } from "../record/shape";
 import { hasId } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
 import {
@@ -17,9 +17,9 @@ import { SessionContext } from "../session/context";
 import { retried } from "../util/threads/operation";
 import { quickFor } from "../util/threads/retry";
 import { COMMIT } from "../util/timing";
-import { tradeError } from "./txErrors";
 import { TradeParticipant } from "./tradeParticipant";
 import { DecisionRecord } from "./twoPhase";
+import { tradeError } from "./txErrors";
 
 /** The state of one running trade. */
 export interface RunningTrade<T extends object> {

@@ -1,5 +1,5 @@
-import { BatonError } from "../errors";
 import { DeepReadonly } from "../data/deepReadonly";
+import { BatonError } from "../errors";
 import { withId } from "../record/transactionIds";
 import { StoredPointer } from "../record/types";
 import { DataPart, preparingTrade, settlingTrade } from "../record/write";

@@ -1,11 +1,10 @@
-import { Cooldown } from "../session/commits/cooldown";
-import { OpenProfile } from "../session/openProfile";
+import { followOutside } from "../editing/runOutside";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { err, Result } from "../result";
-import { followOutside } from "../editing/runOutside";
-import { gameCallsOf } from "../util/threads/gameCalls";
+import { Cooldown } from "../session/commits/cooldown";
+import { OpenProfile } from "../session/openProfile";
 import { noteCallSite } from "../util/gameLine";
-import { cooldownsOf, firstClosed, NESTED_CURE } from "./whileReserved";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { TransactionContext, TransactionProfile } from "./context";
 import { LocklessParticipant } from "./locklessParticipant";
 import { outcomeTag, readOptions, TransactionOptions, TransactionOutcome } from "./options";
@@ -14,6 +13,7 @@ import { TxRequest } from "./request";
 import { SessionParticipant } from "./sessionParticipant";
 import { keepsCancelling, sameProfile } from "./txErrors";
 import { txQueue } from "./txQueue";
+import { cooldownsOf, firstClosed, NESTED_CURE } from "./whileReserved";
 
 /**
  * Changes several profiles atomically: all get the data that `process` sets, or none changes, even if the server

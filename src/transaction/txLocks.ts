@@ -1,10 +1,10 @@
-import { runAll } from "../util/threads/parallel";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
+import { runAll } from "../util/threads/parallel";
+import { COMMIT } from "../util/timing";
 import { LocklessParticipant, WaitBound } from "./locklessParticipant";
 import { Participant, Tx } from "./participant";
 import { congested } from "./txErrors";
-import { COMMIT } from "../util/timing";
 
 /** The most attempts to take all locks. An attempt fails if any lock is half expired by the time all are held. */
 const LOCK_ROUNDS = 5;

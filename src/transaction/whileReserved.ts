@@ -1,13 +1,13 @@
+import { repairIfTimedOut } from "../editing/functionRun";
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { err, Result } from "../result";
 import { backlogOf } from "../session/commits/backlog";
 import { Cooldown } from "../session/commits/cooldown";
-import { CommitFunction, UnlistedEdits } from "../session/unlistedEdits";
 import { ReservedPhase } from "../session/state";
-import { repairIfTimedOut } from "../editing/functionRun";
-import { gameCallsOf } from "../util/threads/gameCalls";
+import { CommitFunction, UnlistedEdits } from "../session/unlistedEdits";
 import { valueOf } from "../util/noYield";
+import { gameCallsOf } from "../util/threads/gameCalls";
 import { inOwnThread } from "../util/threads/ownThread";
 import { runSteps, unwrapResult, withCleanup } from "../util/threads/scriptTimeouts";
 

@@ -2,9 +2,9 @@ import { withPrefix } from "../errors";
 import { Platform } from "../platform/platform";
 import { healthMonitorOf } from "../util/diagnostics/healthMonitor";
 import { Metric } from "../util/diagnostics/metrics";
-import { HEARTBEAT, TAILS } from "../util/timing";
 import { describeUnprotected, unprotectedReminderOf } from "../util/diagnostics/unprotected";
 import { logWarning } from "../util/diagnostics/warnings";
+import { HEARTBEAT, TAILS } from "../util/timing";
 import { LogStore } from "./chooseStore";
 
 /** After this many failed writes in a row, the log counts as down. */

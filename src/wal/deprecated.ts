@@ -1,10 +1,10 @@
 import { Platform } from "../platform/platform";
 import { roomFor } from "./budget";
-import { PrimaryRead } from "./primaryLog";
 import { Generation } from "./generation";
 import { PeerTails } from "./peerTails";
+import { PrimaryRead } from "./primaryLog";
 import { TailSlot } from "./slots";
-import { WriteAheadLog, LogContext } from "./writeAheadLog";
+import { LogContext, WriteAheadLog } from "./writeAheadLog";
 
 /** Adds the methods that `Handoff.tails` had in earlier releases. Baton itself calls none of them. */
 export class HandoffTails extends WriteAheadLog {

@@ -4,12 +4,12 @@ import { TAILS } from "../util/timing";
 import { MAX_SPILL_BYTES, roomFor, WriteBudget } from "./budget";
 import { chooseStore, LogStore, planSpill, SpillPlan } from "./chooseStore";
 import { Coverage, LogFailure } from "./coverage";
-import { PrimaryContext, PrimaryLog, TailStore } from "./primaryLog";
+import { DirectSave } from "./directSave";
 import { PLAIN_FORM, SPILL_FORM } from "./generation";
 import { dataStoreLogUsersOf } from "./logStore";
+import { PrimaryContext, PrimaryLog, TailStore } from "./primaryLog";
 import { Batch, ENVELOPE_BYTES, TailSlot, TailSlots } from "./slots";
 import { SpillLog } from "./spillLog";
-import { DirectSave } from "./directSave";
 
 /** Seconds after which a spill log that is no longer used is emptied. */
 const UNUSED_SECONDS = 60;

@@ -2,8 +2,8 @@ import { Store } from "../backend/store";
 import { BatonError } from "../errors";
 import { namesToken, shortToken } from "../record/tail";
 import { err, ok, Result } from "../result";
-import { changePrimary, PrimaryRead, lifeOf, readPrimary, stubOf, TailStore } from "./primaryLog";
 import { FoundTails, Generation, LockedKey, PLAIN_FORM, tailIn, withoutTail } from "./generation";
+import { changePrimary, PrimaryRead, lifeOf, readPrimary, stubOf, TailStore } from "./primaryLog";
 import { closeSpill, eraseFromSpill, readSpill } from "./spillLog";
 
 /**

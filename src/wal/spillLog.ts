@@ -4,9 +4,9 @@ import { Store } from "../backend/store";
 import { timeoutOf, Waiting } from "../backend/timeouts";
 import { shortToken } from "../record/tail";
 import { Err, ok, Result } from "../result";
+import { logWarning } from "../util/diagnostics/warnings";
 import { TAILS } from "../util/timing";
 import { Waiter } from "../util/waiter";
-import { logWarning } from "../util/diagnostics/warnings";
 import { Generation, isGeneration, LockedKey, SPILL_FORM, withoutErased, withoutTail } from "./generation";
 
 /**

@@ -1,7 +1,7 @@
 import { Platform } from "../platform/platform";
 import { ok } from "../result";
-import { SWEEP } from "../util/timing";
 import { logWarning } from "../util/diagnostics/warnings";
+import { SWEEP } from "../util/timing";
 import { FoundTails, profilesIn, TailKey, TAILS_NAME } from "./generation";
 import { PeerTails } from "./peerTails";
 import { Roster } from "./roster";

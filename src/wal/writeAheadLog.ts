@@ -7,20 +7,20 @@
 //
 // The primary log is called `entry` in names that were released.
 import { Platform } from "../platform/platform";
-import { ConditionVariable } from "../util/threads/conditionVariable";
-import { frameShare } from "../util/threads/frameShare";
 import { isBroken, reportBug } from "../util/diagnostics/invariant";
 import { Metric } from "../util/diagnostics/metrics";
-import { BodyResult, unwrapResult, withCleanup } from "../util/threads/scriptTimeouts";
 import { Signal } from "../util/signal";
+import { ConditionVariable } from "../util/threads/conditionVariable";
+import { frameShare } from "../util/threads/frameShare";
+import { BodyResult, unwrapResult, withCleanup } from "../util/threads/scriptTimeouts";
 import { TAILS } from "../util/timing";
 import { pacedPeriod, roomFor } from "./budget";
 import { RETRY_SECONDS } from "./chooseStore";
 import { Coverage } from "./coverage";
+import { DirectSave } from "./directSave";
 import { GenerationWriter, LogWrite, LogWriteOutcome, WriterContext } from "./generationWriter";
 import { Roster } from "./roster";
 import { TailSlot, TailSlots } from "./slots";
-import { DirectSave } from "./directSave";
 
 /**
  * The minimum interval before a log write that a save requests, in seconds for each player on the server, up to

@@ -1,5 +1,5 @@
-import { FIRST_INDEX } from "../firstIndex";
 import { isUtf8 } from "../../util/utf8";
+import { FIRST_INDEX } from "../firstIndex";
 import { MAX_DEPTH } from "./sizeInfo";
 
 const CONVERTIBLE = new Set<string>([

@@ -1,8 +1,8 @@
 //!native
 //!optimize 2
 import { bytesIn, commonBytes } from "../bytes";
-import { composeMatches, Match } from "./match";
 import { ByteEdits, kindOf, Patch } from "../patchFormat";
+import { composeMatches, Match } from "./match";
 import { LEAST_GAIN } from "./weight";
 
 /** The approximate JSON size of one number in a patch's `steps`. */

@@ -1,8 +1,8 @@
 //!native
 //!optimize 2
+import { List, Piece } from "../patchFormat";
 import { matchesOf } from "./byteDiff";
 import { Match } from "./match";
-import { List, Piece } from "../patchFormat";
 import { PIECE_BYTES, weightOf } from "./weight";
 
 /** Diffs of at least this many elements reuse {@link manyIndexes}. */

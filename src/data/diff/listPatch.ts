@@ -1,10 +1,10 @@
 //!native
 //!optimize 2
 import { sameData } from "../../util/sameData";
+import { FinePiece, Kept, kindOf, List, ListEdits, Patch, Piece, Pieces } from "../patchFormat";
 import { identicalRuns } from "./listDiff";
 import { composeMatches, Match } from "./match";
 import { withOrigins } from "./origins";
-import { FinePiece, Kept, kindOf, List, ListEdits, Patch, Piece, Pieces } from "../patchFormat";
 import { isHeavier, LEAST_GAIN, lighterOf, PIECE_BYTES, weightOf } from "./weight";
 
 /** Makes the patch for one element, as `patchOf` does. */

@@ -1,8 +1,8 @@
 //!native
 //!optimize 2
 import { sameData } from "../../util/sameData";
-import { Match } from "./match";
 import { List } from "../patchFormat";
+import { Match } from "./match";
 import { isHeavier, PIECE_BYTES } from "./weight";
 
 type Table = ReadonlyMap<defined, defined>;

@@ -2,11 +2,11 @@
 //!optimize 2
 import { sameData } from "../../util/sameData";
 import { patched } from "../applyPatch";
+import { Choice, EMPTY, FieldPatches, Fields, isEmpty, isList, kindOf, List, Patch } from "../patchFormat";
+import { pathToDifference, probe } from "../probe";
 import { patchOfBytes } from "./byteDiff";
 import { piecesByEnds } from "./listDiff";
 import { patchOfList } from "./listPatch";
-import { Choice, EMPTY, FieldPatches, Fields, isEmpty, isList, kindOf, List, Patch } from "../patchFormat";
-import { pathToDifference, probe } from "../probe";
 import { isHeavier, LEAST_GAIN, lighterOf } from "./weight";
 
 // Not `export … from`: the compiler would put code above the directives, and Luau would ignore them.

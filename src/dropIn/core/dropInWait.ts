@@ -1,6 +1,6 @@
+import { MissingHeartbeatWatch } from "../../handoff/crashDetector";
 import { Evidence } from "../../handoff/evidence";
 import { internalsOf } from "../../handoff/handoff";
-import { MissingHeartbeatWatch } from "../../handoff/crashDetector";
 import { StoredLock, StoredRecord } from "../../record/types";
 import { ResolverContext } from "../../recovery/context";
 import { LockWaiter } from "../../session/loads/lockWait";

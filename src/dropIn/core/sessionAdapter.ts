@@ -2,11 +2,11 @@ import { BatonError } from "../../errors";
 import { DataGate } from "../../record/dataGate";
 import { OpenRequests, requestsIn } from "../../record/openRequests";
 import { Attachments } from "../../record/payload";
-import { SessionCommits } from "../../session/sessionCommits";
-import { LateChanges } from "../../session/writes/finalScan";
 import { OpenProfile } from "../../session/openProfile";
 import { Profile } from "../../session/profile";
 import { Session } from "../../session/session";
+import { SessionCommits } from "../../session/sessionCommits";
+import { LateChanges } from "../../session/writes/finalScan";
 
 const RETRY_SECONDS = 0.5;
 

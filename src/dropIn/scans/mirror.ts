@@ -1,7 +1,7 @@
 import { draftOf, readsAsMarker, Sources, tryFold, unescapeOdd } from "../core";
-import { LastLook } from "./lastLook";
 import { normalize } from "../normalize";
 import { ReportUnstorable, TOO_LARGE } from "../report";
+import { LastLook } from "./lastLook";
 import { SizeGuard } from "./sizeGuard";
 
 type Table = Map<defined, unknown>;

@@ -1,6 +1,6 @@
 import {
-	ConditionVariable,
 	collectsOf,
+	ConditionVariable,
 	deferRestartable,
 	errorText,
 	HEARTBEAT,

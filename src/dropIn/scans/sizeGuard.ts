@@ -1,7 +1,7 @@
-import { Platform, pathSegment } from "../core";
+import { pathSegment, Platform } from "../core";
+import { HAS_GROWN, ReportUnstorable } from "../report";
 import { GrownValue, grownValues } from "./grownValues";
 import { isLong, JsonSizes } from "./jsonSizes";
-import { HAS_GROWN, ReportUnstorable } from "../report";
 
 type Table = Map<defined, unknown>;
 

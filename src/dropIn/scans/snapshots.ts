@@ -1,18 +1,18 @@
 import {
 	Carried,
 	escapeOdd,
-	SessionAdapter,
 	jsonBytes,
 	MAX_DATA_BYTES,
 	OpenRequests,
 	Platform,
 	RawRecord,
+	SessionAdapter,
 	unescapeOdd,
 } from "../core";
 import { changedFields, fieldsOf } from "../fields";
+import { ReportUnstorable, TOO_LARGE } from "../report";
 import { LastLook } from "./lastLook";
 import { Mirror } from "./mirror";
-import { ReportUnstorable, TOO_LARGE } from "../report";
 import { SizeGuard } from "./sizeGuard";
 
 /** The tables of a profile that the game changes in place. */

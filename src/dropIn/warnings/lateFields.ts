@@ -1,4 +1,4 @@
-import { sameData, pathSegment } from "../core";
+import { pathSegment, sameData } from "../core";
 import { Library } from "../library";
 
 type Fields = ReadonlyMap<string, unknown>;

@@ -1,4 +1,4 @@
-import { gameLine, Platform, sameData, pathSegment, Subject, warnOnce } from "../core";
+import { gameLine, pathSegment, Platform, sameData, Subject, warnOnce } from "../core";
 import { hasOldItems, isNearer } from "./undoneChanges";
 
 type Table = ReadonlyMap<defined, unknown>;

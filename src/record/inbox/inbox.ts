@@ -1,5 +1,5 @@
-import { hasRoomFor, withIds } from "./messageIds";
 import { StoredMessage, StoredRecord } from "../types";
+import { hasRoomFor, withIds } from "./messageIds";
 
 /** The most waiting messages, and the most bytes of JSON for them. */
 interface Limit {

@@ -1,16 +1,16 @@
 import { storedSize } from "../../backend/throughput";
+import { Validator } from "../../data/check/storable";
+import { DeepReadonly } from "../../data/deepReadonly";
+import { detachedCopy, writableCopy } from "../../editing/copies";
+import { hasSucceeded, runFunction } from "../../editing/functionRun";
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { err, ok, Result } from "../../result";
-import { hasSucceeded, runFunction } from "../../editing/functionRun";
+import { warnOnce } from "../../util/diagnostics/warnings";
 import { CallResult } from "../../util/noYield";
 import { DataGate, GatedData } from "../dataGate";
-import { DeepReadonly } from "../../data/deepReadonly";
-import { Validator } from "../../data/check/storable";
-import { DeliveryResult, isKept } from "./inbox";
-import { detachedCopy, writableCopy } from "../../editing/copies";
-import { warnOnce } from "../../util/diagnostics/warnings";
 import { StoredMessage, StoredRecord } from "../types";
+import { DeliveryResult, isKept } from "./inbox";
 
 /** The size limit for a message's value, in bytes of JSON. */
 const MESSAGE_BYTES = 4096;

@@ -1,15 +1,15 @@
-import { Result } from "../../result";
-import { Admitted, admissionOf, Obstacle, RecordRules } from "../admission";
+import { KEEPS_OUT_LAPIS } from "../../importers/fromLapis";
+import { KEEPS_OUT_PROFILE_STORE } from "../../importers/fromProfileStore";
 import { FoundElsewhere, LegacyKeyInfo } from "../../importers/importLegacy";
-import { DeliveryResult, withInbox, withOne, withDelivered } from "./inbox";
+import { Result } from "../../result";
+import { MESSAGES } from "../../util/timing";
+import { Admitted, admissionOf, Obstacle, RecordRules } from "../admission";
 import { compareMigrations } from "../migrations";
-import { isAmong } from "./messageIds";
 import { Claim } from "../ownership";
 import { shapeOf } from "../shape";
 import { StoredMessage, StoredRecord } from "../types";
-import { KEEPS_OUT_LAPIS } from "../../importers/fromLapis";
-import { KEEPS_OUT_PROFILE_STORE } from "../../importers/fromProfileStore";
-import { MESSAGES } from "../../util/timing";
+import { DeliveryResult, withDelivered, withInbox, withOne } from "./inbox";
+import { isAmong } from "./messageIds";
 
 /** A message that is being sent. */
 export interface SentMessage extends StoredMessage {

@@ -1,11 +1,11 @@
 import { Platform } from "../../platform/platform";
-import { ConditionVariable } from "../../util/threads/conditionVariable";
 import { perPlatform } from "../../util/perPlatform";
+import { ConditionVariable } from "../../util/threads/conditionVariable";
 import { runRestartable } from "../../util/threads/restartable";
 import { COMMIT, USUAL_SECONDS } from "../../util/timing";
 import { Waiter } from "../../util/waiter";
-import { CommitRate, commitRateOf } from "./commitRate";
 import { RedoTracker, redoTrackerOf } from "../redo/tracker";
+import { CommitRate, commitRateOf } from "./commitRate";
 
 /** From this many queued rounds of commits on, a further one could become late although the DataStore is healthy. */
 const LONG_QUEUE = 2;

@@ -4,9 +4,9 @@ import { err, Result } from "../../result";
 import { retried } from "../../util/threads/operation";
 import { doubling } from "../../util/threads/retry";
 import { COMMIT } from "../../util/timing";
+import { RedoCommit, redoTrackerOf } from "../redo/tracker";
 import { backlogOf, QueuedCommit } from "./backlog";
 import { commitRateOf } from "./commitRate";
-import { RedoCommit, redoTrackerOf } from "../redo/tracker";
 
 /**
  * The interface through which a {@link Commit} changes the data that the game sees of one profile. No method yields.

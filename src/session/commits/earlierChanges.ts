@@ -1,7 +1,7 @@
 import { Platform } from "../../platform/platform";
-import { WriteAheadLog } from "../../wal/writeAheadLog";
 import { perPlatform } from "../../util/perPlatform";
 import { SharedCall } from "../../util/threads/sharedCall";
+import { WriteAheadLog } from "../../wal/writeAheadLog";
 import { backlogOf } from "./backlog";
 
 /**

@@ -1,8 +1,8 @@
 import { pathSegment } from "../../data/check/unstorable";
 import { Platform } from "../../platform/platform";
+import { warnOnce } from "../../util/diagnostics/warnings";
 import { gameLine } from "../../util/gameLine";
 import { sameData } from "../../util/sameData";
-import { warnOnce } from "../../util/diagnostics/warnings";
 import { ProfileName } from "../profileErrors";
 
 type Fields = ReadonlyMap<defined, unknown>;

@@ -1,6 +1,6 @@
 import { Platform } from "../../platform/platform";
-import { gameLine } from "../../util/gameLine";
 import { warnOnce } from "../../util/diagnostics/warnings";
+import { gameLine } from "../../util/gameLine";
 import { ProfileName } from "../profileErrors";
 
 /** What to write instead of the members of ProfileStore's profiles. */

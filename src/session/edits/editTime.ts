@@ -1,8 +1,8 @@
-import { Platform } from "../../platform/platform";
 import { FunctionRun, running } from "../../editing/functionRun";
+import { Platform } from "../../platform/platform";
+import { logWarning, warnOnce } from "../../util/diagnostics/warnings";
 import { gameLine } from "../../util/gameLine";
 import { perPlatform } from "../../util/perPlatform";
-import { logWarning, warnOnce } from "../../util/diagnostics/warnings";
 
 /** Studio warns if a single edit without a path takes longer than this many seconds. */
 const SLOW_SECONDS = 0.001;

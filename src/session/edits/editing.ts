@@ -1,7 +1,9 @@
-import { FIRST_INDEX } from "../../data/firstIndex";
-import { draftAlong, draftOf, fold, Sources, tryFold } from "../../editing/fold";
 import { DeepReadonly } from "../../data/deepReadonly";
+import { FIRST_INDEX } from "../../data/firstIndex";
 import { Draft } from "../../editing/draft";
+import { draftAlong, draftOf, fold, Sources, tryFold } from "../../editing/fold";
+import { currentRun, FunctionRun, running } from "../../editing/functionRun";
+import { resultOf } from "../../editing/promises";
 import {
 	DraftResult,
 	reportEarlyReturn,
@@ -15,12 +17,10 @@ import {
 import { Platform } from "../../platform/platform";
 import { checkDot } from "../../util/callStyle";
 import { Checkpoint } from "../../util/checkpoint";
-import { currentRun, FunctionRun, running } from "../../editing/functionRun";
 import { attributeTo } from "../../util/gameLine";
 import { Closable, closeOpenDrafts, openDrafts, Savepoint } from "../../util/noYield";
-import { resultOf } from "../../editing/promises";
-import { editTimeOf } from "./editTime";
 import { unlistedEditsOf } from "../unlistedEdits";
+import { editTimeOf } from "./editTime";
 import { reportLostWrites } from "./lostWrites";
 
 export type { Draft };

@@ -1,9 +1,9 @@
-import { addReachable, Checkpoint } from "../../util/checkpoint";
-import { FunctionRun, running } from "../../editing/functionRun";
-import { gameLine } from "../../util/gameLine";
-import { reportMistake } from "../../editing/mistakes";
-import { openDrafts } from "../../util/noYield";
 import { pathSegment } from "../../data/check/unstorable";
+import { FunctionRun, running } from "../../editing/functionRun";
+import { reportMistake } from "../../editing/mistakes";
+import { addReachable, Checkpoint } from "../../util/checkpoint";
+import { gameLine } from "../../util/gameLine";
+import { openDrafts } from "../../util/noYield";
 import { sameData } from "../../util/sameData";
 import { ProfileName } from "../profileErrors";
 

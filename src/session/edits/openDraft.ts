@@ -1,11 +1,6 @@
 import { applyToDraft, pairTables } from "../../editing/applyToDraft";
 import { writableCopy } from "../../editing/copies";
 import { fold, Sources, tryFold } from "../../editing/fold";
-import { copyInserted, thawAll, thawAlong } from "../../editing/thaw";
-import { Platform } from "../../platform/platform";
-import { DataGate } from "../../record/dataGate";
-import { err, ok, Result } from "../../result";
-import { Checkpoint } from "../../util/checkpoint";
 import {
 	currentRun,
 	EditMode,
@@ -16,19 +11,24 @@ import {
 	runFunction,
 	running,
 } from "../../editing/functionRun";
-import { gameLine, noteCallSite } from "../../util/gameLine";
 import { reportMistake } from "../../editing/mistakes";
-import { Closable, isUndoable, noYield, openDrafts, Savepoint, valueOf } from "../../util/noYield";
 import { deliverPending } from "../../editing/pendingEvents";
 import { resultOf } from "../../editing/promises";
+import { copyInserted, thawAll, thawAlong } from "../../editing/thaw";
+import { Platform } from "../../platform/platform";
+import { DataGate } from "../../record/dataGate";
+import { err, ok, Result } from "../../result";
+import { Checkpoint } from "../../util/checkpoint";
+import { gameLine, noteCallSite } from "../../util/gameLine";
+import { Closable, isUndoable, noYield, openDrafts, Savepoint, valueOf } from "../../util/noYield";
 import { sameData } from "../../util/sameData";
+import { ProfileName } from "../profileErrors";
 import { BlindUpdates, isBlind } from "./blindUpdates";
 import { DataField } from "./dataField";
-import { editTimeOf } from "./editTime";
 import { checkEditResult, Edit, StagedData } from "./editing";
+import { editTimeOf } from "./editTime";
 import { FieldChange } from "./fields";
 import { DraftRun, noteStored, reportReverted, unwatchReplaced, watchReplaced } from "./lostWrites";
-import { ProfileName } from "../profileErrors";
 
 type Table = Map<defined, unknown>;
 

@@ -1,16 +1,16 @@
 import { RecordInfo } from "../../backend/backend";
 import { PossibleWrite } from "../../backend/possibleWrite";
-import { asTransform } from "../../record/shape";
 import { acquire, AcquireDecision, Admitted } from "../../record/admission";
 import { clearLock, giveBack, GiveBackDecision, GiveBackRequest } from "../../record/giveBack";
 import { givenBack, superseded } from "../../record/recordErrors";
+import { asTransform } from "../../record/shape";
 import { StoredRecord } from "../../record/types";
 import { AttemptFacts, AttemptResult } from "../../recovery/request";
 import { ok, Result } from "../../result";
+import { logWarning } from "../../util/diagnostics/warnings";
 import { ConditionVariable } from "../../util/threads/conditionVariable";
 import { Operation } from "../../util/threads/operation";
 import { BackOff } from "../../util/threads/retry";
-import { logWarning } from "../../util/diagnostics/warnings";
 import { HeldLock } from "../writes/writeSequence";
 import { LockContext, LockRequest, LockWait } from "./lockWait";
 

@@ -1,8 +1,8 @@
 import { StoredTail } from "../../record/tail";
 import { Commit, CommitView } from "../commits/commit";
 import { SessionContext } from "../context";
-import { WriteSequence } from "../writes/writeSequence";
 import { LiveData } from "../liveData";
+import { WriteSequence } from "../writes/writeSequence";
 import { IDLE, RedoEvent, RedoState, redoTransition } from "./state";
 import { RedoMember, RedoTracker, redoTrackerOf } from "./tracker";
 

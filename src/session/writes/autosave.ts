@@ -1,5 +1,5 @@
-import { Job, SchedulerLike } from "../../util/threads/scheduler";
 import { Platform } from "../../platform/platform";
+import { Job, SchedulerLike } from "../../util/threads/scheduler";
 import { runSteps } from "../../util/threads/scriptTimeouts";
 import { ExtraSaved, extraSavesOf } from "./extraSaves";
 import { WriteQueue } from "./writeQueue";

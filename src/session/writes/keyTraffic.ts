@@ -1,10 +1,10 @@
 import { Store } from "../../backend/store";
 import { jsonBytes, LARGE_BYTES, WRITE_BYTES } from "../../backend/throughput";
 import { DataGate } from "../../record/dataGate";
-import { COUNTED_BYTES, roomFor, secondsUntilFree, RecentWrites, writesOf } from "../../record/traffic";
+import { COUNTED_BYTES, RecentWrites, roomFor, secondsUntilFree, writesOf } from "../../record/traffic";
 import { StoredMeta, StoredRecord } from "../../record/types";
-import { WINDOW_SECONDS } from "../../util/timing";
 import { logWarning } from "../../util/diagnostics/warnings";
+import { WINDOW_SECONDS } from "../../util/timing";
 
 /** The assumed size of a record without the game's data, in bytes. */
 const OVERHEAD_BYTES = 2048;

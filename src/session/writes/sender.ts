@@ -2,7 +2,7 @@ import { Answer, Transform } from "../../backend/backend";
 import { Waiting } from "../../backend/timeouts";
 import { asTransform } from "../../record/shape";
 import { StoredRecord } from "../../record/types";
-import { RecordChange, DataPart, WriteDecision, writeUnderLock } from "../../record/write";
+import { DataPart, RecordChange, WriteDecision, writeUnderLock } from "../../record/write";
 import { Decisions } from "../../recovery/decisions";
 import { ok, Result } from "../../result";
 import { WriteSequence, SentWrite } from "./writeSequence";

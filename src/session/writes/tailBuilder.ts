@@ -3,10 +3,10 @@ import { LostChanges } from "../../errors";
 import { migrationsFor, requestsIn } from "../../record/openRequests";
 import { carriedIn, listIn } from "../../record/payload";
 import { PlayedWeek, StoredTail, withTail } from "../../record/tail";
-import { RecordChange, DataPart, lockOnly } from "../../record/write";
-import { WriteSequence, OTHER_FORMAT } from "./writeSequence";
+import { DataPart, lockOnly, RecordChange } from "../../record/write";
 import { RedoPart } from "../redo/participant";
 import { isWrittenByTrade, SessionState } from "../state";
+import { WriteSequence, OTHER_FORMAT } from "./writeSequence";
 
 /**
  * Builds one session's *tail*, the patch of its unsaved changes that goes to the write-ahead log, and remembers which

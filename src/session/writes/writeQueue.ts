@@ -1,18 +1,18 @@
 import { Answer, Transform } from "../../backend/backend";
 import { Store } from "../../backend/store";
 import { timeoutOf, Waiting } from "../../backend/timeouts";
+import { repairIfTimedOut } from "../../editing/functionRun";
 import { BatonError, withPrefix } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { err, ok, Result } from "../../result";
-import { ConditionVariable } from "../../util/threads/conditionVariable";
-import { repairIfTimedOut } from "../../editing/functionRun";
 import { invariant, isBroken, reportBug } from "../../util/diagnostics/invariant";
+import { ConditionVariable } from "../../util/threads/conditionVariable";
 import { Operation } from "../../util/threads/operation";
 import { BackOff, Retry } from "../../util/threads/retry";
-import { MOMENT_SECONDS } from "../../util/timing";
 import { BodyResult, runSteps, unwrapResult, withCleanup } from "../../util/threads/scriptTimeouts";
-import { Waiter } from "../../util/waiter";
 import { Worker } from "../../util/threads/worker";
+import { MOMENT_SECONDS } from "../../util/timing";
+import { Waiter } from "../../util/waiter";
 import { WriteKind } from "../state";
 
 /** Returns true if this kind of write releases the lock. */

@@ -1,7 +1,7 @@
 import { Platform } from "../../platform/platform";
-import { unprotectedSeconds } from "./healthMonitor";
 import { perPlatform } from "../perPlatform";
 import { MOMENT_SECONDS } from "../timing";
+import { unprotectedSeconds } from "./healthMonitor";
 import { logWarning } from "./warnings";
 
 /** The age of unprotected changes that triggers the first reminder, and the longest interval between reminders. */

@@ -1,9 +1,9 @@
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { Err, Result } from "../../result";
+import { MOMENT_SECONDS } from "../timing";
 import { ConditionVariable } from "./conditionVariable";
 import { pauseAfter, Retry } from "./retry";
-import { MOMENT_SECONDS } from "../timing";
 
 /** What ends an {@link Operation} early. */
 export interface OperationLimits {

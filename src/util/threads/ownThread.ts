@@ -1,6 +1,6 @@
 import { Platform } from "../../platform/platform";
-import { BodyResult, unwrapResult, withCleanup } from "./scriptTimeouts";
 import { Waiter } from "../waiter";
+import { BodyResult, unwrapResult, withCleanup } from "./scriptTimeouts";
 
 /**
  * Runs `body` in a new thread, so that it finishes even if the game cancels the calling thread. Otherwise a lock or

@@ -1,7 +1,7 @@
 import { Platform } from "../../platform/platform";
-import { BodyResult, runSteps, withCleanup } from "./scriptTimeouts";
-import { Waiter } from "../waiter";
 import { logWarning } from "../diagnostics/warnings";
+import { Waiter } from "../waiter";
+import { BodyResult, runSteps, withCleanup } from "./scriptTimeouts";
 
 /**
  * Runs every job in a thread of its own, all at once, and yields until the last has ended or `timeoutSeconds` have

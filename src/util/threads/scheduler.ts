@@ -1,8 +1,8 @@
 import { Platform } from "../../platform/platform";
 import { checkColon } from "../callStyle";
+import { logWarning } from "../diagnostics/warnings";
 import { errorText } from "../errorText";
 import { runRestartable } from "./restartable";
-import { logWarning } from "../diagnostics/warnings";
 
 /**
  * The order in which due jobs run. Once a frame's jobs have taken {@link SchedulerOptions.frameSeconds}, the rest are

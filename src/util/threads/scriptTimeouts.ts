@@ -1,7 +1,7 @@
 import { Platform } from "../../platform/platform";
+import { warnOnce } from "../diagnostics/warnings";
 import { perPlatform } from "../perPlatform";
 import { TIMEOUT_CHECK_SECONDS } from "./restartable";
-import { warnOnce } from "../diagnostics/warnings";
 
 /** The error of a call that a script timeout has interrupted. */
 export const TIMEOUT_ERROR = "Baton: a script timeout interrupted this call";
