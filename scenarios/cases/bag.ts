@@ -1,14 +1,14 @@
-/** Things by their ids, in sections. */
+/** A player's inventory: items by id, grouped into sections. */
 export type Bag = Readonly<Record<string, Readonly<Record<string, Thing>>>>;
 
-/** Something that a user has. */
+/** One item of an inventory. */
 export interface Thing {
 	readonly name: string;
 	readonly level: number;
 	readonly bound: boolean;
 }
 
-/** The same things, one of them a level higher; what is not changed is shared. */
+/** Returns the inventory with one item a level higher. Unchanged tables are shared. */
 export function levelUp(bag: Bag, section: string, item: string): Bag {
 	const things = bag[section];
 	const thing = things[item];

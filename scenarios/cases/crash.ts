@@ -10,13 +10,15 @@ const [USER, FRIEND] = [7, 8];
 const COINS = 25;
 /** How long users play before the crash. */
 const PLAY_SECONDS = 40;
-/** What one user gives the other, in two updates. */
+/** The coins that one user gives the other, in two updates. */
 const GIFT = 10;
 
-/** In by then, and with all but the last beat and one write. */
+/**
+ * The limits for a rejoin after a crash. A player may lose only the progress of one heartbeat interval and one write.
+ */
 const BACK: Promised = { outcome: "joined", fastMaxSeconds: 12, maxSeconds: 13, maxLostSeconds: 3.5 };
 
-/** A user who joins, has 25 coins and does something all the time from then on. Yields. */
+/** Joins a user, who earns 25 coins and then keeps playing. Yields. */
 function player(host: Host, user = USER): Session {
 	const session = inGame(host.join(user));
 	session.earn(COINS);
@@ -25,8 +27,8 @@ function player(host: Host, user = USER): Session {
 }
 
 /**
- * The server crashes between a beat and the writing of what is unsaved: then the others wait longest, and most is lost.
- * A server without beats crashes at once. Yields until then; returns the moment.
+ * Crashes the server between a heartbeat and its log write, when other servers wait longest and the most progress is
+ * lost. A server without heartbeats crashes at once. Yields until then, and returns the time.
  */
 function crash(world: World, { server }: Host): number {
 	const beat = { service: "MemoryStore", store: PRESENCE_MAP, op: "SetAsync", server } as const;
@@ -36,7 +38,7 @@ function crash(world: World, { server }: Host): number {
 	return server.endedAt!;
 }
 
-/** How it went for a user who was in the game before. */
+/** Returns the result of a rejoin, compared with the user's session `before`. */
 function ending(before: Session, answer: Arrival, since: number): Ending {
 	const waitSeconds = answer.at - since;
 	if ("cause" in answer) return { outcome: "kicked", waitSeconds, since };
@@ -92,7 +94,7 @@ function oneInstant(world: World, open: OpenHost): Ending {
 	world.wait(PLAY_SECONDS);
 	giver.earn(-GIFT);
 	friend.earn(GIFT);
-	// One side is stored, and the server is gone before the next beat.
+	// Only the giver is saved, and the server crashes before its next heartbeat.
 	giver.save();
 	const since = world.now();
 	first.server.crash();

@@ -6,10 +6,10 @@ import { Arrival, Host, inGame, OpenHost, Session } from "./host";
 import { Action, Workload } from "./workloads";
 
 const TICK_SECONDS = 0.1;
-/** A player's versions are kept this long, to compare with what comes back. */
+/** How long a player's earlier data is kept, to compare it with what is recovered. */
 const HISTORY_SECONDS = 20;
 
-/** What a crowd keeps beside the workload's data: the number of the update, and what gifts move. */
+/** The fields that a crowd adds to the workload's data: the update's number, and the gems for gifts. */
 interface Counters {
 	step?: number;
 	gems?: number;
@@ -57,21 +57,21 @@ export class Member {
 	}
 }
 
-/** The two updates of a gift. */
+/** The two updates that make up a gift: the giver's and the receiver's. */
 export type Gift = ReadonlyArray<{ readonly userId: number; readonly step: number }>;
 
 /** What the players of a server found on the next one. */
 export interface Comeback {
-	/** The age, at the server's end, of the oldest update that did not come back. */
+	/** The age of the oldest lost update at the time when the server ended. */
 	readonly lostSeconds: number;
-	/** From the call until the last player was in, or kicked. */
+	/** The time until the last player had loaded or was kicked. */
 	readonly waitSeconds: number;
 	readonly kicked: number;
-	/** Players whose data are not those of the update that they name. */
+	/** The number of players whose data does not match the update whose number it has. */
 	readonly corrupt: number;
-	/** Gifts of which exactly one update came back. */
+	/** The gifts of which exactly one update was recovered. */
 	readonly torn: ReadonlyArray<Gift>;
-	/** The same question for any two updates. */
+	/** Returns true if exactly one of two updates was recovered. */
 	readonly isTorn: (updates: Gift) => boolean;
 }
 
@@ -85,10 +85,13 @@ function deepFreeze(value: unknown): void {
 	table.freeze(value);
 }
 
-/** The record that a library stores for the workload's first data. Frozen, so that the cloud copies it only once. */
+/**
+ * Returns the record that a library stores for the workload's first data. Frozen, so that the cloud copies it only
+ * once.
+ */
 export function firstRecord(open: OpenHost, workload: Workload): unknown {
 	let record: unknown;
-	// A seed of its own, or a later session would draw the token that this one has released.
+	// This world needs its own seed, or a later session would draw the lock token that this one has released.
 	simulate({ seed: 0 }, (world) => {
 		const host = open(world);
 		const arrival = host.join(1);
@@ -101,10 +104,10 @@ export function firstRecord(open: OpenHost, workload: Workload): unknown {
 	return record;
 }
 
-/** Who plays what. */
+/** The players and the workload of a {@link Crowd}. */
 export interface CrowdOptions {
 	readonly workload: Workload;
-	/** From {@link firstRecord}: stored for users who have no record. */
+	/** The result of {@link firstRecord}, which is stored for users who have no record. */
 	readonly record: unknown;
 	readonly players: number;
 	/** User ids count up from here. Default 1. */
@@ -128,7 +131,10 @@ export class Crowd {
 		this.random = this.world.random.fork(`crowd ${host.server.name}`);
 	}
 
-	/** All join within `seconds`, and play. Yields until all have their answer; returns how many were kicked. */
+	/**
+	 * Joins all players within `seconds`, and starts their play. Yields until all loads have ended, and returns the
+	 * number of kicks.
+	 */
 	public enter(seconds: number): number {
 		const { host, world, random } = this;
 		const { workload, record, players, firstUser = 1 } = this.options;
@@ -150,7 +156,7 @@ export class Crowd {
 		return players - this.members.size();
 	}
 
-	/** Those whose data can be changed now. */
+	/** Returns the players whose data can be changed now. */
 	public playing(): Array<Member> {
 		return this.members.filter(({ hasLeft, session }) => !hasLeft && session.active());
 	}
@@ -160,7 +166,7 @@ export class Crowd {
 		for (const member of this.members) member.forgetPast();
 	}
 
-	/** One player gives another a gem, in two updates without a yield. Undefined without two players. */
+	/** Makes one player give another a gem, in two updates without a yield. Returns undefined without two players. */
 	public give(): Gift | undefined {
 		const here = this.playing();
 		if (here.size() < 2) return undefined;
@@ -175,7 +181,7 @@ export class Crowd {
 		return gift;
 	}
 
-	/** A gift, whose receiver leaves at once. */
+	/** Like {@link give}, but the receiver leaves at once. */
 	public giveAndLeave(): Gift | undefined {
 		const gift = this.give();
 		const friend = this.members.find(({ userId }) => userId === gift?.[1].userId);
@@ -185,7 +191,7 @@ export class Crowd {
 		return gift;
 	}
 
-	/** All join `host` within `seconds`. Those who are kicked are judged by their records. Yields. */
+	/** Rejoins all players on `host` within `seconds`. For a kicked player, it checks the stored record. Yields. */
 	public comeBack(host: Host, seconds: number): Comeback {
 		const since = this.world.now();
 		const steps = new Map<number, number>();
@@ -241,7 +247,10 @@ export class Crowd {
 	}
 }
 
-/** Crashes the server right before its next tails land, when most is lost; after 10 s if none come. Yields until then. */
+/**
+ * Crashes the server right before its next log write is applied, when the most progress is lost, or after 10 s without
+ * one. Yields until then.
+ */
 export function crashBeforeTails({ server }: Pick<Host, "server">): void {
 	const { world } = server;
 	for (const service of ["MemoryStore", "DataStore"] as const) {

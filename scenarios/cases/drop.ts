@@ -12,7 +12,7 @@ import { Ending, defineScenario } from "./scenario";
 const SWORD = "Sword";
 const SWORDS = 3;
 const PRICE = 60;
-/** What each player has before the drop. */
+/** Each player's coins before the drop. */
 const COINS = 100;
 /** The users of the server that crashes, and those of the other. These are too few to buy all the swords. */
 const UNLUCKY = [7, 8];
@@ -44,7 +44,7 @@ class ShopServer extends GameServer {
 		);
 	}
 
-	/** Lets the users in, each with saved coins for one sword, and looks how many are left. Yields. */
+	/** Joins the users, saves each with the coins for one sword, and reads the remaining stock. Yields. */
 	public open(users: ReadonlyArray<number>): Array<Profile<GameData>> {
 		this.server.run(() => this.swords.left()).unwrap();
 		return users.map((user) => {
@@ -56,7 +56,7 @@ class ShopServer extends GameServer {
 		});
 	}
 
-	/** Does not yield. */
+	/** Starts the purchase of a sword. Does not yield. */
 	public buy(profile: Profile<GameData>): void {
 		this.note(profile, `pays ${PRICE} coins for a sword`);
 		this.server.spawn(() => {
@@ -65,7 +65,7 @@ class ShopServer extends GameServer {
 		});
 	}
 
-	/** A buyer of a crashed server joins, and waits for the sword or the coins. Yields. */
+	/** Joins a buyer from the crashed server, and waits for the sword or the refund. Yields. */
 	public takeIn(user: number): void {
 		const profile = joined(this.joinUntilIn(user, 1, 400));
 		this.cloud.waitUntil(() => isServed(profile.data), 120);
@@ -88,7 +88,7 @@ function isServed({ coins, sword }: GameData): boolean {
 	return coins === (sword !== undefined ? COINS - PRICE : COINS);
 }
 
-/** By what is stored: each sword has one owner, who has paid, and everybody else has all their coins. */
+/** Returns true if, in the stored records, each sword has one owner, who has paid, and nobody else has lost coins. */
 function isFair(world: World): boolean {
 	const dataOf = (store: string, key: string): unknown => world.store(store).get<StoredRecord>(key)!.Data;
 	const buyers = [...UNLUCKY, ...OTHERS].map((user) => dataOf("PlayerData", `Player_${user}`) as GameData);
@@ -102,9 +102,9 @@ function isFair(world: World): boolean {
 	);
 }
 
-/** All click in the same instant. S1 dies when its write of the shard has landed, so it never hears the answer. */
+/** All players buy at the same moment. S1 crashes once its write of the shard is applied, before the response. */
 function limitedDrop(world: World): Ending {
-	// The first sale would write this otherwise, and S1 is to crash at a write that sells.
+	// The first sale would otherwise create the shard, and S1 must crash at a write that sells.
 	const Data: ShardData = { Sold: 0, Shards: 1 };
 	world.store(STOCK_STORE).set(shardKey(SWORD, 1), { Data, Meta: { Turn: 0, Migrations: [] } });
 	const [first, second] = [new ShopServer(world), new ShopServer(world)];

@@ -4,7 +4,7 @@ import { Ending, defineScenario } from "./scenario";
 
 const GROUP = "foundation";
 const USER = 7;
-/** Between a kick and the next try of a player who wants in. */
+/** The delay before a kicked player tries to join again. */
 const REJOIN_SECONDS = 2;
 
 function joinLeaveJoin(world: World): Ending {

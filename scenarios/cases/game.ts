@@ -14,7 +14,7 @@ export interface GameData {
 	readonly played?: number;
 	/** The serial of a limited item. */
 	readonly sword?: number;
-	/** What costs are measured with. */
+	/** The inventory with which benchmarks measure costs. */
 	readonly bag?: Bag;
 }
 
@@ -26,9 +26,9 @@ export type JoinAnswer = { readonly at: number } & (
 /** A server with the scenarios' game on it. */
 export class GameServer {
 	public readonly driver: DataDriver<GameData>;
-	/** Coins for any user, wherever that user is. */
+	/** A message that gives coins to any user, online or offline. */
 	public readonly gift: Message<number>;
-	/** Replaces a part of any user's data. */
+	/** A message that replaces a part of any user's data. */
 	public readonly edit: Message<Partial<GameData>>;
 	private readonly answers = new Map<Player, JoinAnswer>();
 
@@ -56,14 +56,14 @@ export class GameServer {
 		});
 	}
 
-	/** Lets the user in and yields until the profile is there or the session is over. */
+	/** Joins the user, and yields until the profile has loaded or the session has ended. */
 	public join(userId: number): JoinAnswer & { readonly player: Player } {
 		const player = this.server.join(userId);
 		this.world.waitUntil(() => this.answers.has(player), 300);
 		return { ...this.answers.get(player)!, player };
 	}
 
-	/** Joins again and again, `pause` seconds after each kick, until it works or `seconds` have passed; the last answer. */
+	/** Rejoins `pause` seconds after each kick, until that works or `seconds` have passed. Returns the last result. */
 	public joinUntilIn(userId: number, pause: number, seconds: number): JoinAnswer {
 		const deadline = this.world.now() + seconds;
 		for (;;) {
@@ -87,7 +87,7 @@ export class GameServer {
 		this.world.trace.note(this.server.name, `${label}: ${each} (${total} coins in all)`);
 	}
 
-	/** The user does something. Does not yield. */
+	/** Stores the current time in the user's data, as a measure of progress. Does not yield. */
 	public play(profile: Profile<GameData>): void {
 		const played = this.now();
 		this.server.run(() => profile.update((data) => ({ ...data, played })));
@@ -105,7 +105,7 @@ export class GameServer {
 	}
 }
 
-/** The user does something every so many seconds from now on, until the server ends. Does not yield. */
+/** Calls `play` periodically until the server ends. Does not yield. */
 export function playOn(server: Server, play: () => void, everySeconds = 0.1): void {
 	server.spawn(() => {
 		for (;;) {
@@ -115,12 +115,12 @@ export function playOn(server: Server, play: () => void, everySeconds = 0.1): vo
 	});
 }
 
-/** Seconds of what users did on a server that has crashed, and did not have when they were back: the most of all. */
+/** Returns the most seconds of progress that any of these users has lost in a crash. */
 export function lostSeconds(users: ReadonlyArray<{ readonly before?: number; readonly after?: number }>): number {
 	return users.reduce((most, { before = 0, after = 0 }) => math.max(most, before - after), 0);
 }
 
-/** The profile of a join that must have worked. */
+/** Returns the profile of a join, and throws if the join failed. */
 export function joined(answer: JoinAnswer): Profile<GameData> {
 	if ("cause" in answer) error(`the join failed: ${answer.cause}`, 2);
 	return answer.profile;

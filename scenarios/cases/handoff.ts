@@ -6,27 +6,27 @@ import { Ending } from "./scenario";
 
 const GROUP = "handoff";
 const USER = 7;
-/** What the user has earned in every case: who joins with less has older data. */
+/** The coins that the user earns in every case. A user who rejoins with fewer has stale data. */
 const COINS = 25;
 
 function twoServers(world: World, open: OpenHost, options?: HostOptions): [Host, Host] {
 	return [open(world, options), settled(world, open)];
 }
 
-/** How a join ended: `joined` if it found the coins that were earned, `stale` if it did not. */
+/** Returns the result of a join: `joined` if it found the earned coins, and `stale` if it did not. */
 function ending(since: number, answer: Arrival): Ending {
 	const waitSeconds = answer.at - since;
 	if ("cause" in answer) return { outcome: "kicked", waitSeconds, since };
 	return { outcome: answer.session.coins() === COINS ? "joined" : "stale", waitSeconds, since };
 }
 
-/** The same, where something else had to hold, too. */
+/** Like {@link ending}, but the case also fails unless `held` is true. */
 function endingIf(held: boolean, since: number, answer: Arrival): Ending {
 	const reached = ending(since, answer);
 	return held || reached.outcome === "stale" ? reached : { ...reached, outcome: "refused" };
 }
 
-/** The same, where the lock's holder lives: a join that worked has taken it from that server. */
+/** Like {@link ending}, for a lock whose holder is still running. A successful join has then stolen the lock. */
 function endingBeside(isUntouched: boolean, since: number, answer: Arrival): Ending {
 	const reached = endingIf(isUntouched, since, answer);
 	return "cause" in answer ? reached : { ...reached, outcome: "stolen" };
@@ -92,7 +92,10 @@ function otherServerCrashed(world: World, open: OpenHost): Ending {
 	return { ...ending(since, answer), lostSeconds: lostSeconds([{ before: session.played(), after }]) };
 }
 
-/** The wait is longest right after a beat; a server without beats crashes at once. */
+/**
+ * Yields until the server's next heartbeat, after which a crash causes the longest wait. Returns at once if the server
+ * has no heartbeats.
+ */
 function awaitBeat(world: World, host: Host): void {
 	const beats = () =>
 		world.trace.count({ service: "MemoryStore", op: "SetAsync", server: host.server, outcome: "ok" });
@@ -103,8 +106,8 @@ function awaitBeat(world: World, host: Host): void {
 function otherServerStalling(world: World, open: OpenHost): Ending {
 	const [first, second] = twoServers(world, open);
 	inGame(first.join(USER)).earn(COINS);
-	// It lives and beats, but nothing of it can be stored, for longer than a lock lasts by age. Nor can MemoryStore take what
-	// it has not saved: with that, the lock would be given up there.
+	// The server keeps sending heartbeats, but cannot save for longer than a lock takes to expire. Its log writes fail
+	// too, or it would release the lock through the log.
 	const fault = { server: first.server, effect: "failBefore" } as const;
 	const stall = world.faults.add({ service: "DataStore", ...fault });
 	world.faults.add({ service: "MemoryStore", store: "CKTails", ...fault });
@@ -174,7 +177,7 @@ function lostReleaseResponse(world: World, open: OpenHost): Ending {
 	return endingIf(host.stored(USER)?.holder !== undefined, since, after);
 }
 
-/** The table of handoffs. */
+/** The cases in which a session lock changes hands. */
 export const handoffRows: ReadonlyArray<HostCase> = [
 	{
 		id: "same-server-saving",

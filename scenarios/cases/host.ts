@@ -6,26 +6,26 @@ import { World } from "../../kit/cloud/world";
 import { Bag, levelUp } from "./bag";
 import { GameData, GameServer } from "./game";
 
-/** A user's data on one server, as a case sees them, whatever library keeps them. */
+/** A user's session on one server, with the same interface for every library. */
 export interface Session {
 	readonly coins: () => number;
-	/** Whether this server may still change them. */
+	/** Returns true if this server may still change the data. */
 	readonly active: () => boolean;
 	/** Adds coins. Does not yield. */
 	readonly earn: (coins: number) => void;
-	/** The user does something. Does not yield. */
+	/** Stores the current time in the user's data, as a measure of progress. Does not yield. */
 	readonly play: () => void;
 	/** The virtual second at which the user last did something. */
 	readonly played: () => number | undefined;
-	/** Yields until they are stored; throws where they could not be. */
+	/** Yields until the data is saved, and throws if that fails. */
 	readonly save: () => void;
-	/** Gives the user so many sections of things beside the coins. Does not yield. */
+	/** Gives the user this inventory. Does not yield. */
 	readonly fill: (bag: Bag) => void;
-	/** Changes one thing of one section. Does not yield. */
+	/** Changes one item of the inventory. Does not yield. */
 	readonly change: (section: string, item: string) => void;
-	/** All of the data. */
+	/** Returns all of the user's data. */
 	readonly read: () => object;
-	/** Replaces them. Call it on the session's server. Does not yield. */
+	/** Replaces the user's data. Call it on the session's server. Does not yield. */
 	readonly write: (data: object) => void;
 }
 
@@ -34,11 +34,11 @@ export type Arrival = { readonly at: number; readonly player: Player } & (
 	{ readonly session: Session } | { readonly cause: string }
 );
 
-/** What is stored of a user. */
+/** A summary of a user's stored record. */
 export interface Stored {
 	readonly coins: number;
 	readonly played?: number;
-	/** Names the lock, where there is one; another for another server's. */
+	/** Identifies the record's session lock, if it has one. Each server's lock has a different value. */
 	readonly holder?: string;
 }
 
@@ -47,27 +47,27 @@ export interface Host {
 	readonly server: Server;
 	/** The data store of the users' records. */
 	readonly store: string;
-	/** A user's key in it. */
+	/** Returns a user's key in `store`. */
 	readonly keyOf: (userId: number) => string;
-	/** Lets the user in; yields until the data are there or the session is over. */
+	/** Joins the user, and yields until the data has loaded or the session has ended. */
 	readonly join: (userId: number) => Arrival;
 	readonly stored: (userId: number) => Stored | undefined;
-	/** Seconds within which a change is saved where nothing fails. */
+	/** The seconds within which the library saves a change if nothing fails. */
 	readonly savedWithinSeconds: number;
 	/** Whether a rejoin whose leave save failed goes on with the very same session. */
 	readonly resumes: boolean;
-	/** Who hears other servers' requests: the server, or a session until it ends. */
+	/** What subscribes to other servers' release requests: the server, or each session until it ends. */
 	readonly listener: "server" | "session";
-	/** What a player reads who is sent off since another server asks; any text where it is not given. */
+	/** The expected kick message when another server requests the lock. If omitted, any message is accepted. */
 	readonly farewell?: string;
 }
 
 export interface HostOptions {
 	/** `false`: other servers cannot ask this one for its locks. */
 	readonly handoff?: false;
-	/** Seconds between saves, where the library can be told. */
+	/** The seconds between autosaves, if the library has that option. */
 	readonly autosaveSeconds?: number;
-	/** Hears the metrics, where the library has any. */
+	/** Receives the library's metrics, if it has any. */
 	readonly onMetric?: MetricHandler;
 }
 
@@ -79,7 +79,7 @@ export interface BatonHost extends Host {
 	readonly profileOf: (session: Session) => Profile<GameData>;
 }
 
-/** The scenarios' game on a fresh server. Yields. */
+/** Starts a server that runs the scenarios' game with Baton. Yields. */
 export function openBaton(world: World, options: HostOptions & Pick<DriverOptions<GameData>, "fill"> = {}): BatonHost {
 	const baton = new GameServer(world, world.startServer(), options);
 	const { server } = baton;
@@ -136,7 +136,7 @@ export function openBaton(world: World, options: HostOptions & Pick<DriverOption
 	};
 }
 
-/** The session of a join that must have worked. */
+/** Returns the session of a join, and throws if the join failed. */
 export function inGame(arrival: Arrival): Session {
 	if ("cause" in arrival) error(`the join failed: ${arrival.cause}`, 2);
 	return arrival.session;

@@ -2,10 +2,10 @@ import { World } from "../../kit/cloud/world";
 import { Host, openBaton, OpenHost } from "./host";
 import { Ending, Promised, Scenario, defineScenario } from "./scenario";
 
-/** Long enough for servers to have proved themselves alive. */
+/** The seconds that a new server runs before a case begins, so that it has written several heartbeats. */
 export const SETTLE_SECONDS = 20;
 
-/** A server that has run for a while. Yields. */
+/** Starts a server and lets it run for {@link SETTLE_SECONDS}. Yields. */
 export function settled(world: World, open: OpenHost): Host {
 	const host = open(world);
 	world.wait(SETTLE_SECONDS);
@@ -21,7 +21,7 @@ export interface HostCase {
 	readonly body: (world: World, open: OpenHost) => Ending;
 }
 
-/** The same cases, played with Baton. */
+/** Converts `cases` to scenarios that run with Baton. */
 export function batonCases(group: string, cases: ReadonlyArray<HostCase>): ReadonlyArray<Scenario> {
 	return cases.map(({ id, title, promised, body }) =>
 		defineScenario(id, group, title, promised, (world) => body(world, openBaton)),

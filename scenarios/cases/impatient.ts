@@ -8,14 +8,17 @@ import { newPet, PetData } from "./workloads";
 const [SELLER, BUYER, SELLERS_FRIEND, BUYERS_FRIEND] = [7, 8, 9, 10];
 const COINS = 1000;
 const TRADE_PRICE = 100;
-/** The coins are enough for one, before the trade and after it. */
+/** The price in the shop. A player can afford one purchase, both before and after the trade. */
 const SHOP_PRICE = 600;
 const CLICK_SECONDS = 0.1;
-/** Early enough for the quickest trade. */
+/** The click at which a player leaves. It comes before even the quickest trade is saved. */
 const LEAVING_CLICK = 3;
 const PROMISED: Promised = { outcome: "committed", maxSeconds: 4 };
 
-/** A server of the pet game, on which the seller is about to sell a pet to the buyer. Yields until the users are in. */
+/**
+ * Starts a server of the pet game, on which the seller is about to sell a pet to the buyer. Yields until both have
+ * loaded.
+ */
 function openMarket(world: World, users: ReadonlyArray<number>) {
 	const host = openBaton(world);
 	const { server } = host;
@@ -28,7 +31,7 @@ function openMarket(world: World, users: ReadonlyArray<number>) {
 		profiles.set(user, host.profileOf(session) as unknown as Profile<PetData>);
 	}
 	const profileOf = (user: number) => profiles.get(user)!;
-	// All begin with copies of one record, so only a new pet is unique.
+	// All players begin with copies of one record, so only a new pet is unique.
 	const pet = world.random.guid();
 	server.run(() => profileOf(SELLER).edit((data) => data.pets.set(pet, newPet(world.random)))).unwrap();
 	world.wait(5);

@@ -2,20 +2,20 @@ import { Fault, FaultHandle } from "../../kit/cloud/faults";
 import { World } from "../../kit/cloud/world";
 
 /**
- * What can be thrown into a case by hand. `lose`: the next message is not delivered; `fail`: the next durable write fails
- * before it is applied; `silence`: a server's beats fail from then on; `crash`: a server dies.
+ * A fault that the playground's user can add to a case. `lose` drops the next message, `fail` fails the next DataStore
+ * write before it is applied, `silence` fails a server's heartbeats from then on, and `crash` crashes a server.
  */
 export type MishapKind = "lose" | "fail" | "silence" | "crash";
 
-/** One mishap, and from which virtual second on. */
+/** An added fault, and the virtual second at which it begins. */
 export interface Mishap {
 	readonly kind: MishapKind;
-	/** The name of the server that it hits; those that hit whatever comes next name none. */
+	/** The name of the affected server. It is omitted for a fault that affects the next call of any server. */
 	readonly server?: string;
 	readonly at: number;
 }
 
-/** A mishap, and how often it has hit something. */
+/** An added fault, and how often it has taken effect. */
 export interface ThrownMishap extends Mishap {
 	readonly hits: number;
 }
@@ -28,7 +28,7 @@ const FAULTS: Record<Exclude<MishapKind, "crash">, Fault> = {
 
 const NEEDS_SERVER: Record<MishapKind, boolean> = { lose: false, fail: false, silence: true, crash: true };
 
-/** Reads mishaps as they stand in an address: `lose@21.5,crash.S1@22`. Throws where one is none. */
+/** Parses faults from a URL parameter such as `lose@21.5,crash.S1@22`. Throws if one is invalid. */
 export function readMishaps(text: string): Array<Mishap> {
 	if (text === "") return [];
 	return text.split(",").map((each) => {
@@ -46,7 +46,7 @@ function isKind(kind: unknown): kind is MishapKind {
 	return typeIs(kind, "string") && kind in NEEDS_SERVER;
 }
 
-/** Puts mishaps in force, before the world runs; the answer tells how often each has hit. */
+/** Adds the faults to a world before it runs. The result reports how often each has taken effect. */
 export function throwIn(world: World, mishaps: ReadonlyArray<Mishap>): () => Array<ThrownMishap> {
 	const counts = mishaps.map((mishap) => {
 		if (mishap.kind === "crash") return crashLater(world, mishap);

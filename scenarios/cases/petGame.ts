@@ -4,11 +4,11 @@ import { Host, openBaton } from "./host";
 import { Ending, Promised, Scenario, defineScenario } from "./scenario";
 import { workloads } from "./workloads";
 
-/** Enough for tails that go to the spill, and few enough for the page. */
+/** The players per server: enough to move the log to a DataStore, and few enough for the playground. */
 const PLAYERS = 4;
 const FIRST_USER = 7;
 const PLAY_SECONDS = 64;
-/** What so many servers keep in MemoryStore is more than the game's quota. */
+/** The number of servers that run first. Together, their logs would exceed the game's MemoryStore quota. */
 const EARLIER_SERVERS = 40;
 const NOTICE_SECONDS = 60;
 /** How long players are under way to the server that replaces theirs. */
@@ -18,13 +18,16 @@ const BACK: Promised = { outcome: "joined", fastMaxSeconds: 12, maxSeconds: 14, 
 
 let record: unknown;
 
-/** The stored record of a player with 200 pets. */
+/** Returns the stored record of a player with 200 pets. */
 export function petRecord(): unknown {
 	record ??= firstRecord(openBaton, workloads.pets);
 	return record;
 }
 
-/** Players with 200 pets each, who hatch more, and give each other a gem every second. Yields until they are in. */
+/**
+ * Joins players with 200 pets each, who hatch more and give each other a gem every second. Yields until all have
+ * loaded.
+ */
 function playPets(host: Host, firstUser = FIRST_USER): Crowd {
 	const crowd = new Crowd(host, { workload: workloads.pets, record: petRecord(), players: PLAYERS, firstUser });
 	if (crowd.enter(1) > 0) error("a player was kicked at the first join", 0);
@@ -56,10 +59,10 @@ function afterManyServers(world: World): Ending {
 		world.wait(5);
 		if (count % 20 === 10) {
 			host.server.crash();
-			// Its players never return.
+			// The players of an earlier server never return.
 			firstUser += PLAYERS;
 		} else host.server.shutdown();
-		// The page has no memory for all of them.
+		// The playground has too little memory for the traces of all these servers.
 		world.forgetPast();
 	}
 	world.wait(1);

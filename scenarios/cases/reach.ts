@@ -10,21 +10,21 @@ const GROUP = "reach";
 const STORE = "PlayerData";
 const [USER, FRIEND, SOMEBODY] = [7, 8, 9];
 const COINS = 25;
-/** What is given, paid or put right. */
+/** The coins of a gift, a payment or a correction. */
 const GIFT = 10;
-/** Long enough for servers to hear each other. */
+/** The seconds that new servers need to subscribe to each other's messages. */
 const START_SECONDS = 3;
 /** For a minute after a leave, gifts wait in the record: its server may still take the profile back. */
 const AWAY_SECONDS = 65;
 
-/** Two servers that have just started. Yields. */
+/** Starts two servers. Yields. */
 function twoServers(world: World): [GameServer, GameServer] {
 	const servers: [GameServer, GameServer] = [new GameServer(world), new GameServer(world)];
 	world.wait(START_SECONDS);
 	return servers;
 }
 
-/** A user who joins and has 25 coins, stored. Yields. */
+/** Joins a user, and saves them with 25 coins. Yields. */
 function inPlay(host: GameServer, user: number): Profile<GameData> {
 	const profile = joined(host.join(user));
 	host.earn(profile, COINS);
@@ -32,7 +32,7 @@ function inPlay(host: GameServer, user: number): Profile<GameData> {
 	return profile;
 }
 
-/** A user who has 25 coins and leaves. Yields. */
+/** Joins a user, who earns 25 coins and leaves. Yields. */
 function offline(host: GameServer, user: number): void {
 	const { player } = inPlay(host, user);
 	host.server.leave(player!);
@@ -44,7 +44,7 @@ function give(world: World, { server, gift }: GameServer, options?: SendOptions)
 	return server.run(() => gift.send(FRIEND, GIFT, options)).unwrap();
 }
 
-/** How many coins a user has who joins a little later. Yields. */
+/** Returns how many coins a user has who joins a little later. Yields. */
 function coinsAt(world: World, host: GameServer, user: number): number {
 	world.wait(1);
 	return joined(host.join(user)).data.coins;

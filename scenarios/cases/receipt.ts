@@ -9,7 +9,7 @@ const PRODUCT = 501;
 /** The coins that the product gives. */
 const PACK = 100;
 
-/** A server that sells packs of coins; the answer is a function that asks it to grant the purchase, as Roblox does. */
+/** Sets up a product with a pack of coins. Returns a function that asks the server to grant it, as Roblox does. */
 function openShop(host: GameServer): () => boolean {
 	const callback = receipts(host.driver, { [PRODUCT]: (data) => ({ ...data, coins: data.coins + PACK }) });
 	const receipt: ReceiptInfo = {

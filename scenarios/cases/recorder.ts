@@ -7,23 +7,23 @@ import { TraceCall, TraceEvent } from "../../kit/cloud/trace";
 import { World } from "../../kit/cloud/world";
 import { HEARTBEAT } from "../../src/util/timing";
 
-/** What a key of a data store came to hold, at a virtual second. */
+/** A new value of a DataStore key, and the virtual second of that write. */
 export interface StoredChange {
 	readonly at: number;
 	readonly store: string;
 	readonly key: string;
-	/** Not there where the key was removed. */
+	/** The key's value, or undefined if it was removed. */
 	readonly value?: unknown;
 }
 
-/** What a server came to keep for the case that it crashes, at a virtual second. */
+/** A new value of a server's write-ahead log, and the virtual second of that write. */
 export interface TailsChange {
 	readonly at: number;
-	/** Its JobId. */
+	/** The JobId of the log's server. */
 	readonly server: string;
-	/** In the data store, not in MemoryStore. */
+	/** True if the log was written to a DataStore instead of MemoryStore. */
 	readonly isSpill?: boolean;
-	/** The entry or the spill as JSON. */
+	/** The stored log as JSON. */
 	readonly text: string;
 }
 
@@ -32,19 +32,19 @@ export interface RecordedServer {
 	readonly name: string;
 	readonly jobId: string;
 	readonly startedAt: number;
-	/** The topic of requests and replies to it. */
+	/** The MessagingService topic on which this server receives requests and replies. */
 	readonly topic: string;
 }
 
-/** What crossed a world, and what its data stores held after each change. Times are virtual seconds. */
+/** A world's service calls, and what its DataStores held after each change. Times are virtual seconds. */
 export interface Recorded {
 	readonly servers: ReadonlyArray<RecordedServer>;
 	readonly calls: ReadonlyArray<TraceCall>;
 	readonly events: ReadonlyArray<TraceEvent>;
 	readonly changes: ReadonlyArray<StoredChange>;
-	/** The MemoryStore map of beats, and how long one counts. */
+	/** The MemoryStore map of heartbeats, and their lifetime. */
 	readonly presence: { readonly map: string; readonly ttlSeconds: number };
-	/** The MemoryStore map of what is not saved yet, and what it held after each change. */
+	/** The MemoryStore map of write-ahead logs, and what it held after each change. */
 	readonly tails: { readonly map: string; readonly changes: ReadonlyArray<TailsChange> };
 	readonly endsAt: number;
 }
@@ -75,7 +75,7 @@ export class Recorder {
 		if ((this.tails[0]?.at ?? start) < start) this.tails.clear();
 	}
 
-	/** What was recorded so far. */
+	/** Returns what was recorded so far. */
 	public recorded(): Recorded {
 		const { servers, trace } = this.world;
 		return {

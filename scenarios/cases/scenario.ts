@@ -5,9 +5,9 @@ import { readMishaps, ThrownMishap, throwIn } from "./mishaps";
 import { Recorded, Recorder } from "./recorder";
 
 /**
- * How a case ended. `delivered`: whoever it was for has it, once; `restored`, `erased`: what support did to the record
- * stands, and the session has ended; `stale`: in, with older data; `stolen`: in, with the lock of a server that lives;
- * `refused`: something else did not hold.
+ * How a case ended. `delivered`: the recipient has the goods exactly once. `restored`, `erased`: the admin's change to
+ * the record has lasted, and the session has ended. `stale`: the player joined with older data. `stolen`: the player
+ * joined by taking a running server's lock. `refused`: another check failed.
  */
 export type Outcome =
 	| "joined"
@@ -25,37 +25,37 @@ export type Outcome =
 	| "stale"
 	| "stolen";
 
-/** What a case is to show. Seconds of waiting; all latency profiles must keep to them. */
+/** A case's expected outcome, and its limits in seconds, which apply to all latency profiles. */
 export interface Promised {
 	readonly outcome: Outcome;
 	readonly minSeconds?: number;
 	readonly maxSeconds?: number;
 	/** A tighter bound for the latency profile `fast`, where calls take next to no time. */
 	readonly fastMaxSeconds?: number;
-	/** Where a server crashes: how much play may be gone. */
+	/** The most seconds of progress that a player may lose, in a case with a crash. */
 	readonly maxLostSeconds?: number;
 }
 
-/** What was measured. */
+/** A case's measured outcome, request counts and times, in virtual seconds. */
 export interface Measured {
 	readonly outcome: Outcome;
 	/** Virtual seconds from the join, or the call, to its answer. */
 	readonly waitSeconds: number;
-	/** Where a server crashes: virtual seconds of play that did not come back. */
+	/** The virtual seconds of progress that a player lost, in a case with a crash. */
 	readonly lostSeconds?: number;
-	/** Applied `UpdateAsync` and `SetAsync` calls of the operation. */
+	/** The number of applied `UpdateAsync` and `SetAsync` calls of the operation. */
 	readonly durableWrites: number;
-	/** Applied removes. */
+	/** The number of applied `RemoveAsync` calls. */
 	readonly removes: number;
 	/** How many of the writes and removes came one after the other. */
 	readonly rounds: number;
-	/** Messages published. */
+	/** The number of published messages. */
 	readonly messages: number;
-	/** Calls of the presence map. */
+	/** The number of requests to the map of heartbeats. */
 	readonly presenceOps: number;
 }
 
-/** Something that happened, for the case's timeline. */
+/** An event in a case's timeline. */
 export interface Moment {
 	readonly at: number;
 	readonly server: string;
@@ -72,7 +72,7 @@ export interface Played {
 export interface Recording extends Recorded {
 	readonly timeline: ReadonlyArray<Moment>;
 	readonly mishaps: ReadonlyArray<ThrownMishap>;
-	/** Not there where the case did not get to its end. */
+	/** The measurements, or undefined if the case did not finish. */
 	readonly measured?: Measured;
 	/** When the operation began, and when it ended if that was before the case did. */
 	readonly since?: number;
@@ -88,23 +88,25 @@ export interface Scenario {
 	readonly title: string;
 	readonly promised: Promised;
 	readonly run: (profile: LatencyProfileName, seed: number, setting?: WorldOptions) => Played;
-	/** The same with everything that a viewer needs, and with mishaps thrown in: see {@link readMishaps}. */
+	/** Plays the case with added faults (see {@link readMishaps}), and records it for the playground. */
 	readonly record: (profile: LatencyProfileName, seed: number, mishaps: string) => Recording;
 }
 
-/** How a case's operation went; what it cost is read off the trace from `since` on. */
+/** The result of a case's operation. Its cost is read from the trace, starting at `since`. */
 export interface Ending {
 	readonly outcome: Outcome;
 	readonly waitSeconds: number;
-	/** Where a server crashes: virtual seconds of play that did not come back. */
+	/** The virtual seconds of progress that a player lost, in a case with a crash. */
 	readonly lostSeconds?: number;
 	/** Virtual second at which the operation began. */
 	readonly since: number;
-	/** Virtual second at which it ended; what came later is not counted. Default: the end of the case. */
+	/**
+	 * The virtual second at which the operation ended. Later requests are not counted. Default: the end of the case.
+	 */
 	readonly upTo?: number;
 }
 
-/** A case that runs `body` in a world of its own. */
+/** Defines a case that runs `body` in a world of its own. */
 export function defineScenario(
 	id: string,
 	group: string,
@@ -140,7 +142,7 @@ export function defineScenario(
 	};
 }
 
-/** Plays `body`; `onEnd` hears its ending even where an error in a server's thread fails the run. */
+/** Runs `body`. `onEnd` receives its result even if an error in a server's thread fails the run. */
 export function endingOf(world: World, body: (world: World) => Ending, onEnd?: (ending: Ending) => void): Ending {
 	let ending: Ending | undefined;
 	world.run(() => {
@@ -164,7 +166,7 @@ function measuredOf(world: World, { outcome, waitSeconds, lostSeconds, since, up
 	};
 }
 
-/** Writes that were under way at the same time are one round; one sent after another was applied starts the next. */
+/** Counts the sequential rounds of writes. Writes that were in flight at the same time are one round. */
 export function roundsOf(calls: ReadonlyArray<TraceCall>): number {
 	let rounds = 0;
 	let firstApplied = -1;

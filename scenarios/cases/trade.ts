@@ -7,11 +7,11 @@ import { Ending, Outcome, defineScenario } from "./scenario";
 const GROUP = "trade";
 const [A, B, FRIEND] = [1, 2, 3];
 const OUTAGE_SECONDS = 20;
-/** What A pays B. */
+/** The coins that player A pays player B. */
 const PRICE = 10;
 const STORE = "PlayerData";
 
-/** Two players with 100 coins each on one server, saved. */
+/** Joins two players on one server, and saves each with 100 coins. */
 function twoTraders(world: World) {
 	const host = new GameServer(world);
 	world.wait(20);
@@ -37,7 +37,7 @@ function pay({ a, b }: Traders, id?: string) {
 	);
 }
 
-/** Loads both on a fresh server. */
+/** Loads both traders on a new server. */
 function onFreshServer(world: World, traders: Traders): Pick<Ending, "outcome" | "lostSeconds"> {
 	const fresh = new GameServer(world);
 	const [a, b] = [A, B].map((user) => fresh.joinUntilIn(user, 1, 400));
@@ -49,7 +49,7 @@ function onFreshServer(world: World, traders: Traders): Pick<Ending, "outcome" |
 	return { outcome: tradedOf(world, a.profile.data.coins, b.profile.data.coins), lostSeconds: lost };
 }
 
-/** What was traded, if both agree. */
+/** Returns what was traded, if both agree. */
 function tradedOf(world: World, mine: number, yours: number): Outcome {
 	const store = world.store(STORE);
 	const isClean = [A, B].every((user) => {
@@ -112,13 +112,17 @@ function duplicateId(world: World): Ending {
 	return { outcome: isDuplicate ? "duplicate" : "refused", waitSeconds: world.now() - since, since };
 }
 
-/** Which write of the trade is the last one of its server: of one participant, or of all in the order of landing. */
+/**
+ * Selects the trade's write after which the server crashes, counted for one participant or in the order of all writes.
+ */
 interface LastWrite {
 	readonly nth: number;
 	readonly of?: number;
 }
 
-/** The server crashes right after that write; its sibling, where it has one that is still under way, is lost with it. */
+/**
+ * Returns a case whose server crashes right after the write `last`. A parallel write that is still in flight is lost.
+ */
 function interrupted(last: LastWrite): (world: World) => Ending {
 	return (world) => {
 		const traders = twoTraders(world);
@@ -170,7 +174,7 @@ function crashTakeover(world: World): Ending {
 	return { outcome, waitSeconds: answer.at - crashedAt, lostSeconds: lost, since };
 }
 
-/** What the seed's table of interruption points promises. */
+/** The points at which a trade is interrupted, each with the outcome that the specification requires. */
 const INTERRUPTED: ReadonlyArray<readonly [title: string, outcome: Outcome, last: LastWrite]> = [
 	["the journal is created", "aborted", { nth: 1 }],
 	["A is prepared", "aborted", { nth: 1, of: A }],

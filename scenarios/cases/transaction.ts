@@ -12,7 +12,7 @@ import { Ending, Outcome, defineScenario } from "./scenario";
 const GROUP = "transaction";
 const GUILDS = "Guilds";
 const GUILD = "Guild_7";
-/** What a player pays. */
+/** The coins that a player pays. */
 const PRICE = 10;
 
 /** The data of a guild. */
@@ -35,13 +35,13 @@ class GuildServer extends GameServer {
 		return this.server.run(() => this.guilds.lockless(GUILD)).unwrap();
 	}
 
-	/** What the guild's bank holds. Yields. */
+	/** Returns what the guild's bank holds. Yields. */
 	public bank(): number {
 		const guild = this.guild();
 		return this.server.run(() => guild.fetch()).unwrap().bank;
 	}
 
-	/** A player with 100 coins, stored. Yields. */
+	/** Joins a player, and saves them with 100 coins. Yields. */
 	public rich(user: number): Profile<GameData> {
 		const profile = joined(this.join(user));
 		this.earn(profile, 100);
@@ -77,7 +77,7 @@ function outcomeOf(result: Result<TransactionOutcome>): Outcome {
 	return result.error.type === "aborted" ? "aborted" : "refused";
 }
 
-/** Two players with 100 coins each on one server, saved. */
+/** Joins two players on one server, and saves each with 100 coins. */
 function twoPlayers(world: World) {
 	const host = new GuildServer(world);
 	world.wait(20);

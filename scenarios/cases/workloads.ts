@@ -3,7 +3,7 @@ import { SeededRandom } from "../../kit/cloud/random";
 /** Something that a player does periodically. */
 export interface Action<T> {
 	readonly everySeconds: number;
-	/** All players of a server do it in the same frame. */
+	/** True if all players of a server perform the action in the same frame. */
 	readonly together?: boolean;
 	/** Returns the new data, copying only the tables that change. */
 	readonly apply: (data: T, random: SeededRandom) => T;
@@ -12,7 +12,7 @@ export interface Action<T> {
 /** The data of a kind of game, and how play changes them. The same seed gives the same play. */
 export interface Workload<T = object> {
 	readonly start: (random: SeededRandom) => T;
-	/** What the player in this seat (from 0) does, on a server of so many players. */
+	/** Returns the actions of the player with index `seat`, from 0, on a server with `players` players. */
 	readonly actions: (seat: number, players: number) => ReadonlyArray<Action<T>>;
 }
 
@@ -58,13 +58,13 @@ function hex(random: SeededRandom): string {
 	return string.format("%08x", random.integer(0, 0x7fffffff));
 }
 
-/** Shaped like a GUID, in four draws where `SeededRandom.guid` takes 31. */
+/** Returns an id shaped like a GUID, in four draws where `SeededRandom.guid` takes 31. */
 function guid(random: SeededRandom): string {
 	const [a, b] = [hex(random), hex(random)];
 	return `${hex(random)}-${a.sub(1, 4)}-${a.sub(5)}-${b.sub(1, 4)}-${b.sub(5)}${hex(random)}`;
 }
 
-/** The least that keeps a player busy: coins four times a second. */
+/** The smallest workload: each player earns coins four times a second. */
 export const coinCounter = workload(
 	() => ({ coins: 0 }),
 	() => [earn(0.25)],
@@ -201,12 +201,12 @@ const tycoon = workload<Plot<ReadonlyArray<object>>>(
 	],
 );
 
-/** A random text of about so many bytes. */
+/** Returns a random text of about `bytes` bytes. */
 export function randomText(bytes: number, random: SeededRandom): string {
 	return listOf(math.ceil(bytes / 8), () => hex(random)).join("");
 }
 
-/** The text with 8 bytes overwritten somewhere. */
+/** Returns the text with 8 bytes overwritten somewhere. */
 export function editText(text: string, random: SeededRandom): string {
 	const at = random.integer(0, text.size() - 8);
 	return text.sub(1, at) + hex(random) + text.sub(at + 9);
@@ -227,7 +227,7 @@ const tycoonBuffer = workload<Plot<buffer>>(
 
 interface Crop {
 	readonly crop: string;
-	/** When it is ripe, or the seconds until then. */
+	/** The time at which the plant is ripe, or the seconds until then. */
 	readonly ripe: number;
 	readonly watered: boolean;
 	readonly quality: number;
@@ -248,7 +248,7 @@ function farm(epoch: number, more: ReadonlyArray<Action<Farm>>): Workload {
 	);
 }
 
-/** In one frame, all players get new loot in place of the old: so many bytes on the whole server. */
+/** Returns a workload that replaces all players' loot in one frame. `bytes` is the total for the server. */
 function rounds(everySeconds: number, bytes: number): Workload {
 	const deal = (players: number): Action<Wallet & { readonly loot: Map<string, string> }> =>
 		every(everySeconds, (_, random) => ({

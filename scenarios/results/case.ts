@@ -1,8 +1,8 @@
-/** What a case comes to, in counts of the emulated cloud and virtual seconds. */
+/** A case's measured outcome, request counts and times, in virtual seconds. */
 export interface Measured {
 	readonly outcome: string;
 	readonly waitSeconds: number;
-	/** Where a server crashes: seconds of play that did not come back. */
+	/** The virtual seconds of progress that a player lost, in a case with a crash. */
 	readonly lostSeconds?: number;
 	readonly durableWrites: number;
 	readonly removes: number;
@@ -17,7 +17,7 @@ export interface Promised {
 	readonly maxSeconds?: number;
 	/** A tighter bound for the latency profile `fast`. */
 	readonly fastMaxSeconds?: number;
-	/** Where a server crashes: how much play may be gone. */
+	/** The most seconds of progress that a player may lose, in a case with a crash. */
 	readonly maxLostSeconds?: number;
 }
 
@@ -29,18 +29,18 @@ export interface CaseInfo {
 }
 
 export interface TimelineEntry {
-	/** Virtual seconds. */
+	/** The time of the event, in virtual seconds. */
 	readonly at: number;
 	readonly server: string;
 	readonly text: string;
 }
 
-/** How a case went for its player with one library, as bench/peers/beside.ts tells it. Times are virtual seconds. */
+/** A case's result with one library, as bench/peers/beside.ts reports it. Times are virtual seconds. */
 export interface Beside {
 	readonly library: string;
-	/** Until the player was in again; not there where that did not happen. */
+	/** The time until the player had loaded again, or undefined if that never happened. */
 	readonly waitSeconds?: number;
-	/** Until the first kick, where there was one. */
+	/** The time until the player's first kick, if any. */
 	readonly kickedAfter?: number;
 	readonly coinsBefore: number;
 	readonly coinsAfter: number;

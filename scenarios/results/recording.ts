@@ -26,7 +26,7 @@ export interface StoredChange {
 	readonly at: number;
 	readonly store: string;
 	readonly key: string;
-	/** Not there where the key was removed. */
+	/** The key's value, or undefined if it was removed. */
 	readonly value?: unknown;
 }
 
@@ -44,7 +44,7 @@ export interface ThrownMishap {
 	readonly hits: number;
 }
 
-/** A case as `record` of scenarios/cases/scenario.ts tells it. */
+/** The result of `record` in scenarios/cases/scenario.ts. */
 export interface Recording {
 	readonly servers: ReadonlyArray<RecordedServer>;
 	readonly calls: ReadonlyArray<RecordedCall>;

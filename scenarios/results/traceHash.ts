@@ -9,7 +9,7 @@ function fnv(text: string, basis: number): string {
 	return (hash >>> 0).toString(16).padStart(8, "0");
 }
 
-/** A short name for everything that happened in a case: equal timelines have the same one. */
+/** Returns a short name for everything that happened in a case: equal timelines have the same one. */
 export function traceHash(timeline: ReadonlyArray<TimelineEntry>): string {
 	const text = timeline.map((entry) => `${entry.at.toFixed(6)} ${entry.server} ${entry.text}`).join("\n");
 	return fnv(text, 0x811c9dc5) + fnv(text, 0x9e3779b9);

@@ -5,11 +5,11 @@ import { UsageError } from "./input.js";
 /** A parsed `--database` value. */
 export interface Address {
 	readonly kind: "postgres" | "sqlite" | "memory";
-	/** For logs and errors: without a password. */
+	/** The address without its password, for logs and errors. */
 	readonly shown: string;
 }
 
-/** Signs that a text was not meant as a path. */
+/** Patterns that suggest that an address was not meant as a file path. */
 const DOUBTS: ReadonlyArray<readonly [RegExp, string]> = [
 	[/^\s*$/, "is empty"],
 	[/^[\s"'`]|[\s"'`]$/, "has quotes or spaces around it"],

@@ -10,7 +10,7 @@ export interface Statement {
 	readonly values: ReadonlyArray<Column>;
 }
 
-/** What the records need of a database. The texts of the statements are the same for all: see `records.ts`. */
+/** The interface through which `records.ts` uses a database. Its SQL is the same for all of them. */
 export interface Database {
 	/** The SQL for the time now in milliseconds, on the clock of the database. */
 	readonly now: string;

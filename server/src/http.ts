@@ -8,7 +8,7 @@ export interface HttpOptions extends Tokens {
 	/** How long a replaced version is kept. */
 	readonly keepDays?: number;
 	readonly maxBodyBytes: number;
-	/** Requests a second, of all game servers together. */
+	/** The limit on requests per second, for all game servers together. */
 	readonly maxRate: number;
 	/** The least important messages that are logged; "silent" for none. */
 	readonly logLevel: string;
@@ -17,7 +17,7 @@ export interface HttpOptions extends Tokens {
 /** Carries a record's write time, and lets Baton recognize the record server. */
 const TIME_HEADER = "baton-time";
 const MAX_VERSIONS = 1000;
-/** Far longer than any key of Baton. */
+/** The limit on the length of a URL's store, scope or key. It is far above that of any key of Baton. */
 const MAX_PART_LENGTH = 1000;
 
 function refuse(reply: FastifyReply, status: number, error: string): FastifyReply {
@@ -107,7 +107,7 @@ export function makeHttp(records: Records, options: HttpOptions): FastifyInstanc
 		const { code, message } = error;
 		// PostgreSQL's error class 22 means invalid input.
 		const status = error.statusCode ?? (/^22...$/.test(code) ? 400 : 503);
-		// Only code and message: the details of a database's error may hold keys.
+		// Log only the code and message, since the details of a database's error may hold keys.
 		if (error.statusCode === undefined || status >= 500)
 			app.log.error({ method, route: routeOptions.url, code, message }, "failed");
 		// A 503 tells the client to retry. A write may still have been stored, which the client must check.

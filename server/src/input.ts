@@ -28,8 +28,8 @@ function readBytes(path: string): Buffer {
 }
 
 /**
- * The text of a file that a person has saved, with `\n` as its line end. Bytes of a legacy code page become U+FFFD: they do no
- * harm in a comment, and the caller refuses them in a value. Throws a `UsageError`.
+ * Returns the text of a file that a person has saved, with `\n` as its line end. Bytes of a legacy code page become
+ * U+FFFD: they do no harm in a comment, and the caller refuses them in a value. Throws a `UsageError`.
  */
 export function readText(path: string): string {
 	try {

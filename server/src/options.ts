@@ -46,7 +46,7 @@ function numberIn(name: string, text: string, least: number, most: number): numb
 	throw new UsageError(`--${name} must be a number from ${least} to ${most}, not "${text}"`);
 }
 
-/** What the arguments and the environment ask for. Throws a `UsageError`. */
+/** Parses the arguments and the environment. Throws a `UsageError`. */
 export function readCommand(args: ReadonlyArray<string>, env: NodeJS.ProcessEnv): Command {
 	let values;
 	try {

@@ -5,12 +5,12 @@ import { COMMON } from "./schema.js";
 
 /** How long a version is kept after another write has replaced it. */
 export const KEEP_DAYS = 30;
-/** Versions removed in one transaction. On SQLite, requests wait for it. */
+/** The number of versions that one transaction removes. On SQLite, requests wait for it. */
 const PRUNE_BATCH = 200;
 /** The most keys of one page. */
 export const KEY_PAGE = 5000;
 
-/** Where a record is. */
+/** The store, scope and key of a record. */
 export interface Place {
 	readonly store: string;
 	readonly scope: string;
@@ -21,7 +21,7 @@ export interface Place {
 export interface Written {
 	/** The ETag, which is unique to each write. */
 	readonly tag: string;
-	/** Milliseconds since 1970 on the clock of the database. */
+	/** The time of the write in Unix milliseconds, on the database's clock. */
 	readonly written: number;
 }
 
@@ -37,9 +37,9 @@ export interface NewBody {
 
 export interface Version {
 	readonly version: string;
-	/** Unix seconds. */
+	/** The time at which the version was written, in Unix seconds. */
 	readonly createdTime: number;
-	/** Whether the record was removed then. */
+	/** True if this version is a removal of the record. */
 	readonly deleted: boolean;
 }
 
@@ -54,7 +54,7 @@ export interface KeyPage {
 export interface Erased {
 	readonly records: number;
 	readonly versions: number;
-	/** Records that are about other users, too. They stay. */
+	/** The records that were not erased, because they are also about other users. */
 	readonly shared: ReadonlyArray<Place>;
 }
 
@@ -107,7 +107,7 @@ export class Records {
 		return (await this.writeOne({ text, values: [store, scope, key, tag] })) !== undefined;
 	}
 
-	/** All keys that begin with `prefix`, sorted. */
+	/** Returns all keys that begin with `prefix`, sorted. */
 	public async keys(store: string, scope: string, prefix: string): Promise<ReadonlyArray<string>> {
 		const all: Array<string> = [];
 		for (let after: string | undefined; ; await setImmediate()) {
@@ -131,7 +131,7 @@ export class Records {
 		return { keys, next: rows.length > limit ? keys.at(-1) : undefined };
 	}
 
-	/** The record as it was at a time, in milliseconds: the last state before then that is still kept. */
+	/** Returns the record as it was at a time, in milliseconds: the last state before then that is still kept. */
 	public async readAt({ store, scope, key }: Place, time: number): Promise<StoredRecord | undefined> {
 		const text = `SELECT tag, written, body, ended, removed FROM (
 				SELECT tag, written, body, 0 AS ended, 0 AS removed FROM baton_records WHERE ${AT_PLACE}
@@ -142,7 +142,7 @@ export class Records {
 		return isGone ? undefined : whole(row);
 	}
 
-	/** The versions of a record, newest first: what was written, and when it was removed. */
+	/** Returns the versions of a record, newest first: what was written, and when it was removed. */
 	public async versions({ store, scope, key }: Place, limit: number): Promise<ReadonlyArray<Version>> {
 		const text = `SELECT tag, written, 0 AS removed FROM baton_records WHERE ${AT_PLACE}
 			UNION ALL SELECT tag, written, 0 AS removed FROM baton_versions WHERE ${AT_PLACE}
@@ -221,7 +221,7 @@ export class Records {
 		return { text, values: this.values(place, body) };
 	}
 
-	/** The values for a new state of the record, with a new tag. */
+	/** Returns the values for a new state of the record, with a new tag. */
 	private values({ store, scope, key }: Place, { text, userIds }: NewBody): Array<Column> {
 		const [first = null] = userIds;
 		const several = userIds.length > 1 ? `,${userIds.join(",")},` : null;

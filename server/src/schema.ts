@@ -1,7 +1,7 @@
 /** Schema 1 has no table `baton_schema`. Schema 2 only adds to it, so servers of both can share a database. */
 export const SCHEMA_VERSION = 2;
 
-/** Columns that records and versions have in common. Keys are compared byte by byte. */
+/** Returns the columns that records and versions have in common. Keys are compared byte by byte. */
 function commonColumns(text: string): string {
 	return `store ${text} NOT NULL, scope ${text} NOT NULL, key ${text} NOT NULL, tag TEXT NOT NULL,
 		written BIGINT NOT NULL, user_id BIGINT, several_users TEXT, body TEXT NOT NULL`;
@@ -9,7 +9,7 @@ function commonColumns(text: string): string {
 
 export const COMMON = ["store", "scope", "key", "tag", "written", "user_id", "several_users", "body"];
 
-/** The tables and indexes of schema 1. `text` is the type of texts that are compared byte by byte. */
+/** Returns the tables and indexes of schema 1. `text` is the type of texts that are compared byte by byte. */
 export function tables(text: string): ReadonlyArray<string> {
 	return [
 		`CREATE TABLE baton_records (${commonColumns(text)}, PRIMARY KEY (store, scope, key))`,
@@ -23,7 +23,7 @@ export function tables(text: string): ReadonlyArray<string> {
 	];
 }
 
-/** The statement of a trigger that keeps the record as it was before the write. */
+/** Returns the statement of a trigger that keeps the record as it was before the write. */
 export function keepOld(ended: string, removed: 0 | 1): string {
 	const old = COMMON.map((name) => `OLD.${name}`).join(", ");
 	return `INSERT INTO baton_versions (${COMMON.join(", ")}, ended, removed) VALUES (${old}, ${ended}, ${removed});`;
@@ -35,8 +35,8 @@ export const VERSION_TABLE = [
 ];
 
 /**
- * The statements that bring schema `found` (0 for none) up to date; `steps[n]` leads from schema n to n + 1. The last ones fail
- * if a column is missing. Throws if the schema is newer than this server.
+ * Returns the statements that bring schema `found` (0 for none) up to date; `steps[n]` leads from schema n to n + 1.
+ * The last ones fail if a column is missing. Throws if the schema is newer than this server.
  */
 export function migration(found: number, steps: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<string> {
 	if (!(found <= SCHEMA_VERSION)) {

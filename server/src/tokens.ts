@@ -3,9 +3,9 @@ import { existsSync, writeFileSync } from "node:fs";
 import { readText, UsageError } from "./input.js";
 
 export interface Tokens {
-	/** Grants full read and write access. */
+	/** The token that grants full read and write access. */
 	readonly token: string;
-	/** Also grants full access, for clients that have not switched to `token` yet. */
+	/** A second token with full access, for clients that have not switched to `token` yet. */
 	readonly previousToken?: string;
 	readonly readToken?: string;
 	/** The file that was made for a new token, if any. */
@@ -34,7 +34,10 @@ function fromFile(path: string): string {
 	);
 }
 
-/** The tokens of the environment, or else of the files. Without any, a new one goes into `baton.token`. Throws a `UsageError`. */
+/**
+ * Returns the tokens of the environment, or else of the files. Without any, a new one goes into `baton.token`. Throws a
+ * `UsageError`.
+ */
 export function readTokens(files: TokenFiles, env: NodeJS.ProcessEnv): Tokens {
 	const optional = (name: string, file: string | undefined): string | undefined => {
 		const text = env[name] ?? "";

@@ -32,7 +32,7 @@ import {
 	takenBackWords,
 } from "./words.js";
 
-/** Whom a write is for. */
+/** The player or key that a write changes. */
 export interface Target {
 	readonly who: number | string;
 	/** This player's values in the {@link Action.columns}. */
@@ -46,7 +46,7 @@ export interface Preview {
 	/** Labels that a bulk preview counts across rows, such as "in the game". */
 	readonly notes: Lines;
 	readonly versionAt?: Date;
-	/** Shown in full below the lines, also for each row of a file. */
+	/** The write's effects on escrows. They are shown in full below the lines, also for each row of a file. */
 	readonly effects?: EscrowEffects;
 	/** Whether the record remembers the id, so that nothing changes. */
 	readonly isRepeated?: boolean;
@@ -79,7 +79,7 @@ export interface Action {
 	/** The note for a row that the audit log lists as done, but the record does not. */
 	readonly againNote?: string;
 	preview(target: Target, id: string | undefined): Promise<Preview>;
-	/** `versionAt` is that of the preview. */
+	/** Performs the write. `versionAt` comes from the preview. */
 	run(target: Target, id: string | undefined, versionAt?: Date): Promise<Done>;
 	/** Rebuilds an earlier run's report from its audit log entry. Undefined if that was a different write. */
 	recall(logged: Logged): Report | undefined;

@@ -7,7 +7,7 @@ const SHOWN_LENGTH = 80;
 
 type Fields = Record<string, unknown>;
 
-/** What happens at a path. Lazy, since most changes of a large list are only counted. */
+/** A changed path and its description, which is lazy because most changes of a large list are only counted. */
 type Change = readonly [path: string, words: () => string];
 
 function isFields(value: unknown): value is Fields {
@@ -66,7 +66,10 @@ function* changesOf(path: string, before: unknown, after: unknown): Generator<Ch
 	} else if (before !== after) yield [path, () => `${textOf(before)} becomes ${textOf(after)}`];
 }
 
-/** What differs between two states of a player's data: a line for each of the first changed paths, and a count of the rest. */
+/**
+ * Returns what differs between two states of a player's data: a line for each of the first changed paths, and a count
+ * of the rest.
+ */
 export function changeWords(now: unknown, then: unknown, root = ""): Lines {
 	// Group by top-level field, so that a long inventory does not hide a change to the coins.
 	const groups = new Map<string, Array<Change>>();

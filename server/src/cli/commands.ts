@@ -25,9 +25,9 @@ interface Description {
 
 /** A write for the player in the first argument, or for each row of `--from`. */
 interface PlayerCommand extends Description {
-	/** Also the name of its call, by which a bulk run finds earlier runs in the audit log. */
+	/** The name of both the command and its call, by which a bulk run finds earlier runs in the audit log. */
 	readonly name: keyof Writes;
-	/** `words` are the arguments after the player. */
+	/** Creates the command's action. `words` are the arguments after the player. */
 	readonly action: (desk: Desk, request: Request, words: Lines) => Action;
 }
 
@@ -117,7 +117,7 @@ export function flagsOf(command: Command): ReadonlyArray<Flag> {
 	return "action" in command ? ["from", ...flags] : flags;
 }
 
-/** Throws a `UsageError` if the command does not exist. */
+/** Returns the requested command. Throws a `UsageError` if it does not exist. */
 export function commandOf({ words: [name] }: Request): Command {
 	const command = COMMANDS.find((each) => each.name === name);
 	if (command !== undefined) return command;

@@ -10,7 +10,7 @@ export type Delimiter = string | Array<string>;
 export interface Line {
 	readonly row: number;
 	readonly cells: ReadonlyArray<string>;
-	/** How many cells it has, with the empty ones at its end. */
+	/** The number of cells in the row, including the empty ones at its end. */
 	readonly width: number;
 	/** The row's raw text. */
 	readonly text: string;

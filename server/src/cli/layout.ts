@@ -3,13 +3,13 @@ import { type Delimiter, eachLine, type Line } from "./csv.js";
 const DELIMITERS = [",", ";", "\t", "|"];
 /** Headings for the player column, best first. The first is questioned only if its column looks like row numbers. */
 const HEADINGS = [/^(roblox)?(user|player)ids?$|^robloxid$/, /^key$/, /^id$/, /^(user|player)$/];
-/** How far down a heading is looked for. */
+/** The number of rows that are searched for a heading. */
 const TITLE_ROWS = 50;
 
 export const USER_ID = /^-?\d{1,15}$/;
 /** Matches an id, even after a spreadsheet has reformatted it. */
 export const NUMERIC = /^[-+'=]?\d[\d.,'’\s]*(e[-+]?\d+)?$/i;
-/** An id with a remark. */
+/** Matches an id that is followed by a remark. */
 export const BEGINS_WITH_ID = /^\W?\d{5}/;
 
 /** Matches text that is more likely a damaged id than a title. */
@@ -64,7 +64,7 @@ function mayCountRows(numbers: ReadonlyArray<number>): boolean {
 	return most < 100_000 && most - least < 2 * numbers.length;
 }
 
-/** The heading of another column that may be the one with the players. */
+/** Returns the heading of another column that may be the one with the players. */
 function rivalOf(text: string, { delimiter, heading, index }: Required<Layout>, isClear: boolean): string | undefined {
 	const rows = sampleOf(text, delimiter, 2 * TITLE_ROWS).filter(({ row }) => row > heading.row);
 	const cellsAt = (at: number): Array<string> => rows.map(({ cells }) => cells[at] ?? "");

@@ -28,7 +28,7 @@ export interface PlayerList {
 	readonly column?: string;
 }
 
-/** Throws if the cell names no player. */
+/** Returns the player in a row's cell `index`. Throws if the cell names none. */
 function whoIn({ cells }: Line, index: number, takesKeys: boolean): Player["who"] {
 	const cell = cells[index] ?? "";
 	if (USER_ID.test(cell)) return Number(cell);

@@ -3,7 +3,7 @@ import type { Line } from "./csv.js";
 import { isOfKeys, type Layout, nameOf, otherHeading } from "./layout.js";
 import { Thousands } from "./thousands.js";
 
-/** Two cells that may be one number with a separator of thousands, or with a decimal comma. */
+/** Matches two cells that may be one number with a separator of thousands, or with a decimal comma. */
 const SPLIT_NUMBER = /^-?\d{1,3},\d+(\.\d+)?$/;
 /** Matches a split number such as 2,000, since no spreadsheet writes a separate number as 000. */
 const SPLIT_THOUSANDS = /,0\d\d(\.|$)/;

@@ -7,7 +7,7 @@ export type Lines = ReadonlyArray<string>;
 
 /** How a command has ended. */
 export interface Report {
-	/** For `--json`. */
+	/** The result that `--json` prints. */
 	readonly value: object;
 	readonly lines: Lines;
 	readonly hasFailed?: boolean;

@@ -17,7 +17,10 @@ export class Thousands {
 	private readonly withNumber = new Set<number>();
 	private readonly withText = new Set<number>();
 
-	/** For a file with commas. The players stand at `playersAt`, and `valuesAt` are the other columns that are read. */
+	/**
+	 * Checks a comma-separated file. `playersAt` is the players' column, and `valuesAt` are the other columns that are
+	 * read.
+	 */
 	public constructor(
 		private readonly headings: ReadonlyArray<string>,
 		private readonly playersAt: number,
@@ -45,7 +48,7 @@ export class Thousands {
 		}
 	}
 
-	/** Call it after the last row. Throws if a row is in doubt. */
+	/** Call this after the last row. Throws if a row is ambiguous. */
 	public finish(): void {
 		for (const [at, { row, number }] of this.doubts) {
 			const heading = this.headings[at]!;

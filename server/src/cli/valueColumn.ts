@@ -10,19 +10,19 @@ const MAX_BYTES = 4096;
 const PLAIN_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 /** Matches a number such as 1.500, which means 1500 or 1.5 depending on the locale. */
 const TWO_READINGS = /^-?[1-9]\d{0,2}\.\d{3}$/;
-/** A number as a spreadsheet formats it: with separators, an exponent, a currency or brackets. */
+/** Matches a number as a spreadsheet formats it: with separators, an exponent, a currency or brackets. */
 const FORMATTED_NUMBER = /^(R\$|[-+−'=(\p{Sc}\s])*[.,]?\p{Nd}[\p{Nd}.,'’\s]*(e[-+]?\d+|[km])?[-)%\p{Sc}\s]*$/iu;
 const SPREADSHEET_ERROR = /^#[A-Z/0]+[!?]?$|^=|^(n\/a|nan|null|-?inf(inity)?)$/i;
-/** The first number, with the text before and after it. */
+/** Matches the first number, with the text before and after it. */
 const AROUND_NUMBER = /^(\P{Nd}*)\p{Nd}[\p{Nd}.,'’\s]*(.*)$/su;
 /** Distinguishes an amount with several numbers from a code or date: it has a factor, a sum or a separate word. */
 const AMONG_NUMBERS = /^[x×*]\s*\p{Nd}|\+\s*\p{Nd}+\s*\p{L}|(?<!\S)\p{L}+(?![^\s,;])/iu;
-/** What may stand before an amount. Other words make a name, such as "Sword 2". */
+/** Matches the words that may precede an amount. Other words make a name, such as "Sword 2". */
 const BEFORE_AMOUNT = /^(x|r|usd?|eur|gbp|rbx|about|approx|ca)?$/;
-/** What people write where there is no amount. */
+/** Matches what people type into a cell that has no amount. */
 const PLACEHOLDER = /^([-–—?]+|none|tbd)$/i;
 
-/** Such as "500 coins", "2 x 100 coins", "x5" or "Robux: 80". */
+/** Returns true for a cell such as "500 coins", "2 x 100 coins", "x5" or "Robux: 80". */
 function isAmountWithUnit(cell: string): boolean {
 	const [, before, after] = AROUND_NUMBER.exec(cell) ?? [];
 	if (before === undefined || (/\p{Nd}/u.test(after!) && !AMONG_NUMBERS.test(after!))) return false;
@@ -50,7 +50,7 @@ function valueOf(cell: string): unknown {
 		);
 	if (SPREADSHEET_ERROR.test(cell))
 		throw new Error(`has "${cell}", a formula or a missing value. Write the value, or delete the row`);
-	// Spreadsheets write these in capitals.
+	// Spreadsheets write booleans in capitals.
 	if (/^(true|false)$/i.test(cell)) return cell.toLowerCase() === "true";
 	if (!/^[[{]/.test(cell)) return cell;
 	const value = readJson(cell);

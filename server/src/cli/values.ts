@@ -10,7 +10,7 @@ function readDate(text: string): Date | undefined {
 	return new Date(text === day ? `${day}T00:00` : text);
 }
 
-/** A moment of the past from the command line: `2h` is two hours ago. Without a zone, it is local time. */
+/** Parses a past time from the command line: `2h` is two hours ago. Without a zone, it is local time. */
 export function readTime(text: string, now = Date.now()): Date {
 	const [, count, unit] = RELATIVE_TIME.exec(text) ?? [];
 	const time = unit !== undefined ? new Date(now - Number(count) * UNITS[unit]!) : readDate(text);
@@ -29,7 +29,7 @@ export function readTime(text: string, now = Date.now()): Date {
 	return time;
 }
 
-/** The value of a JSON text; undefined if it is none. */
+/** Returns the value of a JSON text; undefined if it is none. */
 export function readJson(text: string): unknown {
 	try {
 		return JSON.parse(text) as unknown;
@@ -38,7 +38,9 @@ export function readJson(text: string): unknown {
 	}
 }
 
-/** The value of a message: one word of JSON, or fields such as `coins=500`, which need no quotes in any shell. */
+/**
+ * Parses the value of a message: one word of JSON, or fields such as `coins=500`, which need no quotes in any shell.
+ */
 export function readValue(words: ReadonlyArray<string>): unknown {
 	const value = words.length === 1 ? readJson(words[0]!) : undefined;
 	if (words.length === 0 || value !== undefined) return value;

@@ -27,7 +27,7 @@ const SPANS: ReadonlyArray<readonly [seconds: number, name: string]> = [
 /** How many lines of a player's data a preview shows. */
 const PREVIEW_LINES = 20;
 
-/** For a command that got text where a user id may have been meant. */
+/** The advice for a command that got text where a user id may have been meant. */
 export const NOT_A_NAME =
 	"A user name is not a user id. The id is the number in the address of the user's Roblox profile.";
 const CHECK_PLACE = "If this user has played, check the id, --store, --scope and --key.";
@@ -43,7 +43,7 @@ export function counted(count: number, one: string, many = `${one}s`): string {
 	return `${count} ${count === 1 ? one : many}`;
 }
 
-/** How long ago a moment was, in its largest unit. */
+/** Returns how long ago a moment was, in its largest unit. */
 export function ago(time: Date, now = Date.now()): string {
 	const seconds = Math.max(0, Math.round((now - time.getTime()) / 1000));
 	const [length, name] = SPANS.find(([each]) => seconds >= each) ?? [1, "second"];
@@ -209,7 +209,7 @@ function serialWords({ stock, count, first, last, step }: Serials): string {
 	return `The stock ${stock} will sell ${counted(count, "serial")} a second time${first === undefined ? "" : `: ${range}`}.`;
 }
 
-/** What a restore or an erasure does to escrows. Nothing is left out, since no other command shows it. */
+/** Returns what a restore or an erasure does to escrows. Nothing is left out, since no other command shows it. */
 export function effectWords(effects: EscrowEffects): Lines {
 	const { droppedRequests = [], reopenedRequests = [], undoneGrants = [], repeatedSerials } = effects;
 	const listed = (title: string, requests: ReadonlyArray<TouchedRequest>): Lines =>

@@ -50,7 +50,7 @@ export function seconds(time: Date): number {
 	return time.getTime() / 1000;
 }
 
-/** Why a value would not reach the game as it is. `raw` is the value before its `toJSON`. */
+/** Returns why a value would not reach the game as it is. `raw` is the value before its `toJSON`. */
 function problemOf(value: unknown, raw: unknown, isElement: boolean): string | undefined {
 	if (value === null || value === undefined) {
 		if (raw instanceof Date) return "an invalid date";

@@ -31,7 +31,7 @@ interface Entry {
 /** A write that the log knows as done. Times in `result` are Unix seconds. */
 export type Logged = Required<Pick<Entry, "time" | "args" | "result">>;
 
-/** Describes a desk's store and location, for messages and the audit log. */
+/** Describes the store and location of a `Desk`, for messages and the audit log. */
 export function placeOf({ store, scope, key, openCloud, recordServer }: DeskOptions): string {
 	const where = recordServer?.url ?? `experience ${openCloud!.universeId}`;
 	return [`store ${store}`, scope && `scope ${scope}`, key && `key ${key}`, where].filter(Boolean).join(", ");
@@ -57,7 +57,7 @@ function withoutData(result: object): object {
 	return JSON.parse(text) as object;
 }
 
-/** The write-ahead log of a desk's writes, as JSON lines. It holds no player's data. */
+/** Records each write of a `Desk` before and after it is made, as JSON lines. It holds no player's data. */
 export class AuditLog {
 	private readonly path: string | undefined;
 	private hasWarned = false;

@@ -1,4 +1,4 @@
-/** Control characters, line separators, direction marks, invisible spaces and lone surrogates. */
+/** Matches control characters, line separators, direction marks, invisible spaces and lone surrogates. */
 const UNSAFE = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029\u200b\ufeff]/gu;
 
 export function escapeUnit(unit: string): string {

@@ -180,7 +180,7 @@ export class Desk {
 		return dated(restored) as Outcome<Restored>;
 	}
 
-	/** What {@link restore} would do. Writes nothing. */
+	/** Returns what {@link restore} would do. Writes nothing. */
 	public async previewRestore(
 		who: number | string,
 		time: Date,
@@ -194,7 +194,7 @@ export class Desk {
 		return dated(await this.write("undo", { who, id }));
 	}
 
-	/** What {@link undo} would do. Writes nothing. */
+	/** Returns what {@link undo} would do. Writes nothing. */
 	public async previewUndo(who: number | string, id?: string): Promise<RestorePreview> {
 		return previewOf(await this.read("preview", { who, id }));
 	}

@@ -4,14 +4,14 @@ export interface Member {
 	readonly value: string;
 }
 
-/** Where the string that opens at `from` closes. */
+/** Returns where the string that opens at `from` closes. */
 export function endOfString(text: string, from: number): number {
 	let at = from + 1;
 	while (at < text.length && text[at] !== '"') at += text[at] === "\\" ? 2 : 1;
 	return at;
 }
 
-/** The fields of a JSON object, without decoding them. Any other value has none. */
+/** Returns the fields of a JSON object, without decoding them. Any other value has none. */
 export function membersOf(text: string): Array<Member> {
 	const members: Array<Member> = [];
 	if (!text.startsWith("{")) return members;

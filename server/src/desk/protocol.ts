@@ -9,11 +9,11 @@ export interface WorkerStart {
 	readonly secrets: Readonly<Record<string, string>>;
 }
 
-/** A call of the desk: see `admin/protocol.d.ts`. */
+/** A call to the Luau in `admin`, as `admin/protocol.d.ts` declares it. */
 export interface ToWorker {
 	readonly call: number;
 	readonly name: string;
-	/** As JSON. */
+	/** The call's arguments as JSON. */
 	readonly args: string;
 	/** Set if the call runs inside an entry of the audit log. */
 	readonly isAudited?: boolean;

@@ -30,10 +30,10 @@ function wordsOf(message: string, refusal: string | undefined): string {
 	return `Roblox does not accept the API key for this request: ${(text ?? refusal).replace(/\.$/, "")}. Check the universe id, and the key's permissions and expiry on the Creator Hub`;
 }
 
-/** One worker thread that runs the desk's Luau. `Desk` replaces it if it dies. */
+/** One worker thread that runs the Luau in `admin`. `Desk` replaces it if it dies. */
 export class DeskThread {
 	public isAlive = true;
-	/** Rejects if the options of the desk are wrong. */
+	/** Settles once the thread has started. It rejects if the `DeskOptions` are invalid. */
 	public readonly opened: Promise<unknown>;
 	private readonly worker: Worker;
 	private readonly pending = new Map<number, Pending>();
@@ -89,7 +89,7 @@ export class DeskThread {
 		await this.worker.terminate();
 	}
 
-	/** Private, so that no write can bypass the audit log. */
+	/** Sends a call to the worker. It is private, so that no write can bypass the audit log. */
 	private async call<T>(request: Omit<ToWorker, "call">, onProgress?: Pending["onProgress"]): Promise<T> {
 		if (!this.isAlive)
 			throw new DeskError(

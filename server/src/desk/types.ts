@@ -2,7 +2,7 @@ import type { Recipient } from "../../../admin/types.js";
 
 export type * from "../../../admin/types.js";
 
-/** Which records a desk works on, and how it reaches them. */
+/** Which records a `Desk` works on, and how it reaches them. */
 export interface DeskOptions {
 	/** The name of the game's driver, as in `new DataDriver({ name })`. */
 	readonly store: string;
@@ -16,7 +16,10 @@ export interface DeskOptions {
 	 * a record is shared with these libraries.
 	 */
 	readonly sendTo?: Recipient;
-	/** The experience. With a `recordServer`, it is only used to reach game servers and what they have not saved. */
+	/**
+	 * The access to the experience. With a `recordServer`, it is used only to reach game servers and their unsaved
+	 * changes.
+	 */
 	readonly openCloud?: OpenCloudAccess;
 	/** Baton's record server, if the game keeps its records there. */
 	readonly recordServer?: RecordServerAccess;
@@ -39,12 +42,12 @@ export interface OpenCloudAccess {
 	readonly apiKey: string;
 	/** The id of the experience, which is not that of its start place. */
 	readonly universeId: string | number;
-	/** For tests: another address than Roblox's. */
+	/** An address that replaces Roblox's, for tests. */
 	readonly url?: string;
 }
 
 export interface RecordServerAccess {
-	/** As in `httpBackend({ url })`, such as `https://data.example.com/records`. */
+	/** The record server's URL, as in `httpBackend({ url })`, such as `https://data.example.com/records`. */
 	readonly url: string;
 	readonly token: string;
 }
@@ -81,7 +84,10 @@ export interface SweepOptions {
 	readonly dryRun?: boolean;
 	/** Also removes undo copies older than this many days, which requires listing all keys of the store. */
 	readonly undoDays?: number;
-	/** Default: 150, half of what Roblox allows Open Cloud to read or write. The record server has no limit. */
+	/**
+	 * The sweep's rate limit. Default: 150, half of what Roblox allows Open Cloud to read or write. The record server
+	 * has no limit.
+	 */
 	readonly requestsPerMinute?: number;
 	readonly onProgress?: (done: number, all: number) => void;
 }

@@ -57,7 +57,7 @@ function withSecrets(headers: Record<string, string>): Record<string, string> {
 	);
 }
 
-/** The headers as UTF-8, and `Retry-After` in seconds also where it is a date. */
+/** Returns the headers as UTF-8, and `Retry-After` in seconds also where it is a date. */
 function headersOf({ headers }: Response): Record<string, string> {
 	const all = Object.fromEntries(
 		[...headers].map(([name, value]) => [name, Buffer.from(value, "latin1").toString()]),
