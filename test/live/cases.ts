@@ -33,7 +33,7 @@ const LONGEST = [
 ];
 /** These do not fit into five minutes, and ask nothing of the services that `crash-inventory` does not. */
 const LEFT_OUT = ["crash-after-many-servers", "restart-with-notice"];
-/** What a case writes at most, about. */
+/** The approximate limit on the writes of one case. */
 const WRITES = 30;
 /** What a case may take in all. */
 const LIMIT_SECONDS = 480;
@@ -99,7 +99,7 @@ export class CasePlayer {
 		const isGood = fine && isKept(each.promised, played.measured);
 		if (!isGood && !this.isStopped) {
 			this.platform.warn(`${each.id} has not gone as promised. Step by step:`);
-			// Line by line: the output cuts long texts.
+			// Print line by line, because Roblox's output truncates long texts.
 			for (const line of cloud.trace().split("\n")) print(line);
 		}
 		if (!fine) return { measured: `error: ${played}`, isGood };

@@ -33,7 +33,7 @@ export class CheckStore {
 		return key;
 	}
 
-	/** The keys that {@link clean} has yet to remove. */
+	/** Returns the keys that {@link clean} has yet to remove. */
 	public noted(): Array<string> {
 		return [...this.keys];
 	}

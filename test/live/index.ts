@@ -9,7 +9,7 @@ import { ShippedCheck } from "./trials/shipped";
 
 /** How often the screen is drawn anew. */
 const DRAW_SECONDS = 2;
-/** What Roblox leaves a server that closes, less a little. */
+/** The time that the check allows itself at a shutdown: a little less than Roblox does. */
 const CLOSING_SECONDS = 28;
 
 /**
@@ -23,7 +23,7 @@ export function runLiveCheck(): void {
 	const screen = new Screen();
 	const tell = (text: string): void => {
 		screen.show(text);
-		// Line by line: the output cuts long texts.
+		// Print line by line, because Roblox's output truncates long texts.
 		for (const line of text.split("\n")) print(line);
 	};
 	tell("Baton's live check looks at this experience.");

@@ -1,7 +1,7 @@
 import { DataDriver } from "../../src";
 import { Break, Load } from "./mutant";
 
-/** The class of all drivers, which has their methods. */
+/** Returns the class `DataDriver`, so that a mutant can replace its methods. */
 export function drivers(load: Load): DataDriver<object> {
 	return (load("src/driver/dataDriver") as { DataDriver: unknown }).DataDriver as DataDriver<object>;
 }

@@ -6,7 +6,7 @@ import { Break, Load } from "./mutant";
 /** A method as Luau has it: a function that gets its object first. */
 type Method<O, F> = F extends (...args: infer A) => infer R ? (owner: O, ...args: A) => R : never;
 
-/** Puts another method in the place of an object's, or of a class's; `make` gets the one that was there. */
+/** Replaces a method of an object or class. `make` receives the original. */
 export function replace<O extends object, K extends keyof O>(
 	owner: O,
 	name: K,
@@ -16,12 +16,12 @@ export function replace<O extends object, K extends keyof O>(
 	methods[name] = make(methods[name]);
 }
 
-/** A class of the package, which has its methods. */
+/** Returns an exported class, so that a mutant can replace its methods. */
 export function classOf<T>(load: Load, path: string, name: string): T {
 	return (load(path) as Record<string, T>)[name];
 }
 
-/** Several changes that make up one fault. */
+/** Combines several changes into one mutant. */
 export function all(...breaks: ReadonlyArray<Break>): Break {
 	return (load) => {
 		for (const each of breaks) each(load);
@@ -74,7 +74,7 @@ export function onMaps(change: (map: HashMap, platform: Platform, name: string) 
 /** What the package gives to `UpdateAsync`. */
 export type Transform = (value: unknown, info: KeyInfo | undefined) => TransformReturn;
 
-/** Lets another transform run in the place of each that is given to the store. */
+/** Replaces each transform that is passed to `store`. */
 export function changeTransforms(store: Store, change: (transform: Transform, key: string) => Transform): void {
 	replace(store, "UpdateAsync", (update) => (handle, key, transform) => update(handle, key, change(transform, key)));
 }
@@ -85,7 +85,7 @@ export interface Site {
 	readonly platform: Platform;
 }
 
-/** The same for all stores of all servers. */
+/** Like {@link changeTransforms}, for all stores of all servers. */
 export function onTransforms(change: (transform: Transform, site: Site) => Transform): Break {
 	return onStores((store, platform) => {
 		changeTransforms(store, (transform, key) => change(transform, { key, platform }));
@@ -99,14 +99,14 @@ export function isRecord(value: unknown): value is StoredRecord {
 	return typeIs(Meta, "table") && Meta.Turn !== undefined;
 }
 
-/** Shows transforms another record than the stored one. */
+/** Changes the stored record before each transform sees it. */
 export function seesRecord(change: (record: StoredRecord, site: Site) => StoredRecord): Break {
 	return onTransforms(
 		(transform, site) => (value, info) => transform(isRecord(value) ? change(value, site) : value, info),
 	);
 }
 
-/** Stores another record than transforms return; `before` is the one that was stored. */
+/** Changes the record that each transform returns. `before` is the stored one. */
 export function writesRecord(
 	change: (wanted: StoredRecord, before: StoredRecord | undefined, site: Site) => StoredRecord,
 ): Break {
@@ -118,8 +118,8 @@ export function writesRecord(
 }
 
 /**
- * Lets each `UpdateAsync` that raises an error end otherwise: `answer` gets what the transform wanted to write last, if it
- * ran, and returns the value to answer with; undefined raises the error all the same.
+ * Makes a failed `UpdateAsync` appear to succeed. `answer` receives the transform's last result, if it ran, and returns
+ * the call's result, or undefined to rethrow the error.
  */
 export function onLostAnswers(answer: (wanted: unknown, transform: Transform) => unknown): Break {
 	return onStores((store) => {

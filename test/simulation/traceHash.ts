@@ -1,4 +1,4 @@
-/** Below 2^32, so that every step of the hash is exact in floating point. */
+/** The hash's modulus. It is below 2^32, so that every step is exact in floating point. */
 const MODULUS = 4294967291;
 const CHUNK = 4000;
 

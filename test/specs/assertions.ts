@@ -1,14 +1,14 @@
 import { BatonError } from "../../src/errors";
 import { Result } from "../../src/result";
 
-// What specs assert beside TestEZ's `expect`, which helper modules do not have. Each of these throws.
+// Assertions for helper modules, which do not have TestEZ's `expect`.
 
 /** Throws `what` unless `condition` holds. */
 export function must(condition: boolean, what: string): asserts condition {
 	if (!condition) error(what, 2);
 }
 
-/** Throws unless both are the same; `what` names them. */
+/** Throws unless `actual` equals `wanted`. `what` names the value in the error. */
 export function same(actual: unknown, wanted: unknown, what: string): void {
 	if (actual !== wanted) error(`${what} is ${tostring(actual)}, not ${tostring(wanted)}`, 2);
 }
@@ -20,13 +20,13 @@ export function near(actual: number | undefined, wanted: number, slack: number, 
 	}
 }
 
-/** The error of a call that must have failed. */
+/** Returns the error of a call, and throws if the call succeeded. */
 export function failureOf(result: Result<unknown>): BatonError {
 	if (result.success) error("the call worked", 2);
 	return result.error;
 }
 
-/** Whether `text` holds `part`, character by character. */
+/** Returns true if `text` contains `part` literally. */
 export function holds(text: string | undefined, part: string): boolean {
 	return text !== undefined && text.find(part, 1, true)[0] !== undefined;
 }
@@ -36,7 +36,9 @@ export function expectText(text: string | undefined, ...parts: Array<string>): v
 	for (const part of parts) if (!holds(text, part)) error(`"${text}" does not hold "${part}"`, 2);
 }
 
-/** What `body` throws, as text; it has to throw, and the text has to hold every one of `parts`. May yield. */
+/**
+ * Returns the error of `body` as text. Throws unless `body` throws an error that contains all of `parts`. May yield.
+ */
 export function thrownBy(body: () => unknown, ...parts: Array<string>): string {
 	const [worked, cause] = pcall(body);
 	if (worked) error("nothing was thrown", 2);
@@ -45,7 +47,7 @@ export function thrownBy(body: () => unknown, ...parts: Array<string>): string {
 	return text;
 }
 
-/** A value as text, tables with everything in them: two values of the same text are equal. */
+/** Returns a value as text, tables with everything in them: two values of the same text are equal. */
 export function textOf(value: unknown): string {
 	if (!typeIs(value, "table")) return `${typeOf(value)}:${tostring(value)}`;
 	const entries = new Array<string>();

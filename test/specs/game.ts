@@ -13,23 +13,23 @@ import { World, WorldOptions } from "../../kit/cloud/world";
 import { holds } from "./assertions";
 import { Release, released } from "./releases/builds";
 
-/** The data of a game's players, where a spec needs no others. */
+/** The default player data of the specs. */
 export interface Coins {
 	readonly coins: number;
 }
 
-/** The store of a game, where its options name no other. */
+/** The default name of a game's DataStore. */
 export const STORE = "PlayerData";
-/** The user whom specs let in, and the key of that user's record: what every `user` and `key` is by default. */
+/** The default user id of the specs, and the key of that user's record. */
 export const USER = 7;
 export const KEY = "Player_7";
-/** Seconds after which servers have beaten for long enough to judge others. */
+/** The seconds of heartbeats after which a new server may conclude that another one has crashed. */
 export const SETTLE_SECONDS = 20;
 
 export interface GameOptions<T extends object = Coins> {
 	readonly driver?: Partial<DriverOptions<T>>;
 	readonly server?: ServerOptions;
-	/** A server that is there already, for one more driver on it. */
+	/** An existing server on which to create this driver. */
 	readonly on?: Server;
 	/** Runs the real build of this earlier release in place of today's. */
 	readonly release?: Release;
@@ -47,13 +47,13 @@ export interface Arrival<T extends object = Coins> {
 /** A join under way. */
 export interface Coming<T extends object = Coins> {
 	readonly player: Player;
-	/** There once the load has ended. */
+	/** The result of the join, once its load has ended. */
 	ended?: Arrival<T>;
-	/** Yields until it has, `seconds` (120) at most. */
+	/** Yields until the load has ended, for at most `seconds` (default: 120). */
 	readonly wait: (seconds?: number) => Arrival<T>;
 }
 
-/** Something that runs beside the spec. */
+/** A function that runs in another thread than the spec, and its result. */
 export interface Started<T> {
 	readonly begunAt: number;
 	answer?: T;
@@ -61,13 +61,13 @@ export interface Started<T> {
 }
 
 /**
- * A server with a driver on it: what nearly every spec begins with. Every method runs on that server and yields until it
- * is done. What is stored is the same for all games of a world, whichever of them is asked.
+ * A server with a driver, with which nearly every spec begins. Every method runs on that server and yields until it is
+ * done. All games of a world see the same stored records.
  */
 export class Game<T extends object = Coins> {
 	public readonly server: Server;
 	public readonly driver: DataDriver<T>;
-	/** What `onReady` and `onLoadFailed` told. */
+	/** The events of `onReady` and `onLoadFailed` so far. */
 	public readonly ready = new Array<{ readonly player: Player; readonly profile: Profile<T> }>();
 	public readonly failed = new Array<{ readonly player: Player; readonly cause: BatonError }>();
 	private readonly earlier?: Release;
@@ -83,18 +83,18 @@ export class Game<T extends object = Coins> {
 		this.driver.onLoadFailed.connect((player, cause) => this.failed.push({ player, cause }));
 	}
 
-	/** From now on the driver serves the players of the server. */
+	/** Attaches the driver to the server's players. */
 	public attach(kernel?: Kernel): this {
 		this.run(() => this.driver.attach(kernel));
 		return this;
 	}
 
-	/** Another driver of this name on the same server, not attached yet. */
+	/** Creates another driver called `name` on the same server, without attaching it. */
 	public another(name: string): Game<T> {
 		return new Game<T>(this.world, { on: this.server, release: this.earlier, driver: { name } });
 	}
 
-	/** One more driver; to be called on the server. */
+	/** Creates another driver. Call this on the server. */
 	public newDriver(options: Partial<DriverOptions<T>> = {}): DataDriver<T> {
 		const defaults = { coins: 0 } as object as T;
 		const Driver = this.earlier === undefined ? DataDriver : released(this.earlier).DataDriver;
@@ -105,7 +105,7 @@ export class Game<T extends object = Coins> {
 		return this.server.run(body);
 	}
 
-	/** Starts `body` on the server and tells later what it returned, and when. Does not yield. */
+	/** Starts `body` on the server, and records what it returns and when. Does not yield. */
 	public start<R>(body: () => R): Started<R> {
 		const started: Started<R> = { begunAt: this.world.now() };
 		this.server.spawn(() => {
@@ -119,28 +119,28 @@ export class Game<T extends object = Coins> {
 		return this.run(() => this.driver.load(key, options));
 	}
 
-	/** The same for a load that must work. */
+	/** Loads a key, and throws if that fails. */
 	public load(key = KEY, options?: LoadOptions): Profile<T> {
 		return this.tryLoad(key, options).unwrap();
 	}
 
-	/** `waitForProfile` of a player who is here. */
+	/** Calls `waitForProfile` for a player on this server. */
 	public wait(player: Player): Result<Profile<T>> {
 		return this.run(() => this.driver.waitForProfile(player));
 	}
 
-	/** The same for a player whose load must work. */
+	/** Like {@link wait}, but throws if the load fails. */
 	public profile(player: Player): Profile<T> {
 		return this.wait(player).unwrap();
 	}
 
-	/** Lets the user in, whose load must work. */
+	/** Joins the user, and throws if the load fails. */
 	public join(user = USER): { readonly player: Player; readonly profile: Profile<T> } {
 		const player = this.server.join(user);
 		return { player, profile: this.profile(player) };
 	}
 
-	/** Lets the user in, and does not yield. */
+	/** Starts the user's join. Does not yield. */
 	public coming(user = USER): Coming<T> {
 		const since = this.world.now();
 		const player = this.server.join(user);
@@ -159,12 +159,12 @@ export class Game<T extends object = Coins> {
 		return coming;
 	}
 
-	/** Lets the user in and yields until the load has ended, however. */
+	/** Joins the user, and yields until the load has succeeded or failed. */
 	public arrive(user = USER, seconds?: number): Arrival<T> {
 		return this.coming(user).wait(seconds);
 	}
 
-	/** Lets the user in. Tries again 5 s after a failure: a lock that was left behind ends some time. */
+	/** Joins the user, and retries 5 s after each failure, since an abandoned lock expires eventually. */
 	public joinUntilIn(user = USER, seconds = 400): { readonly player: Player; readonly profile: Profile<T> } {
 		const deadline = this.world.now() + seconds;
 		for (;;) {
@@ -194,17 +194,17 @@ export class Game<T extends object = Coins> {
 		return this.run(() => profile.release());
 	}
 
-	/** The record that is stored. */
+	/** Returns the stored record. */
 	public record(key = KEY, scope?: string): StoredRecord | undefined {
 		return this.world.store(this.driver.name, scope).get<StoredRecord>(key);
 	}
 
-	/** The coins that are stored. */
+	/** Returns the stored coins. */
 	public coins(key = KEY): number | undefined {
 		return (this.record(key)?.Data as Coins | undefined)?.coins;
 	}
 
-	/** The lock that is stored. */
+	/** Returns the stored session lock. */
 	public lock(key = KEY): StoredLock | undefined {
 		return this.record(key)?.Lock;
 	}
@@ -214,8 +214,7 @@ export class Game<T extends object = Coins> {
 		return this.lock(key)?.JobId === this.server.jobId;
 	}
 
-	/** Yields until there is a record without a lock. */
-	/** Puts a lock of this server on the record that nothing here owns, as a load does whose give-back is lost. */
+	/** Stores a lock of this server that no session owns, as a failed load does if its release is lost. */
 	public leaveOrphan(key = KEY): void {
 		const record = this.record(key)!;
 		const Turn = record.Meta.Turn + 1;
@@ -223,11 +222,12 @@ export class Game<T extends object = Coins> {
 		this.world.store(STORE).set(key, { ...record, Lock, Meta: { ...record.Meta, Turn, ReleasedToken: undefined } });
 	}
 
+	/** Yields until there is a record without a lock. */
 	public waitUntilFree(key = KEY, seconds = 60): void {
 		this.world.waitUntil(() => this.record(key) !== undefined && this.lock(key) === undefined, seconds);
 	}
 
-	/** From now on the fault hits this server's calls to its own store: those for one key, or all if none is named. */
+	/** Adds a fault to this server's calls to the driver's store, for one key or for all. */
 	public fault(fault: Omit<Fault, "service">): FaultHandle {
 		return this.world.faults.add({
 			service: "DataStore",
@@ -237,34 +237,34 @@ export class Game<T extends object = Coins> {
 		});
 	}
 
-	/** All servers' updates of the store that match, in the order of the calls. */
+	/** Returns all servers' updates of the store that match, in the order of the calls. */
 	public updates(filter: TraceFilter = {}): Array<TraceCall> {
 		return this.world.trace.select({ op: "UpdateAsync", store: this.driver.name, ...filter });
 	}
 
-	/** How many writes of the store match, by all servers. */
+	/** Returns how many writes of the store match, by all servers. */
 	public writes(filter: TraceFilter = {}): number {
 		return this.world.trace.durableWrites({ store: this.driver.name, ...filter });
 	}
 
-	/** How many warnings of the server hold `part`. */
+	/** Returns how many warnings of the server hold `part`. */
 	public warned(part: string): number {
 		return this.server.warnings.filter((text) => holds(text, part)).size();
 	}
 }
 
-/** What {@link playWith} makes its world and the game in it of. */
+/** The options of {@link playWith} for its world and its game. */
 export interface PlayOptions<T extends object = Coins> extends GameOptions<T>, WorldOptions {
 	/** Whether the driver serves players. Default true. */
 	readonly attach?: boolean;
 }
 
-/** Makes a world with one game in it, which serves players, and runs `body`. */
+/** Runs `body` in a new world that has one server with an attached driver. */
 export function play(body: (lobby: Game, world: World) => void): World {
 	return playWith({}, body);
 }
 
-/** The same, set up otherwise. */
+/** Like {@link play}, with options. */
 export function playWith<T extends object = Coins>(
 	options: PlayOptions<T>,
 	body: (lobby: Game<T>, world: World) => void,
@@ -276,17 +276,17 @@ export function playWith<T extends object = Coins>(
 	});
 }
 
-/** A free record with these data, which has been through these migrations. */
+/** Returns a free record with these data, which has been through these migrations. */
 export function recordWith(data: unknown, migrations: ReadonlyArray<string> = [], turn = 1): StoredRecord {
 	return { Data: data, Meta: { Turn: turn, Migrations: migrations } };
 }
 
-/** The record of a player with so many coins, as another server would have left it. */
+/** Returns the record of a player with so many coins, as another server would have left it. */
 export function recordOf(coins: number, fields: Partial<StoredRecord> = {}): StoredRecord {
 	return { ...recordWith({ coins }), ...fields };
 }
 
-/** The same under the fresh lock of a server that is not part of the world. */
+/** Like {@link recordOf}, but freshly locked by a server that is not part of the world. */
 export function lockedRecord(coins: number): StoredRecord {
 	return recordOf(coins, {
 		Lock: { JobId: "elsewhere", Token: "foreign-token", Turn: 1, Seq: 3, Time: 1767225600 },

@@ -2,7 +2,7 @@ import { DataStoreService } from "@rbxts/services";
 import { STORE_NAME } from "../checkStore";
 import { Fact, fails, Measuring, read, show, update } from "./fact";
 
-/** Those who write one key at the same time, and how often each does. */
+/** The number of threads that write one key at the same time, and how often each does. */
 const WRITERS = 4;
 const TURNS = 5;
 
@@ -110,7 +110,7 @@ function ties({ key }: Measuring): string {
 	return up.every((each, index) => each === down[down.size() - 1 - index]) ? "the exact reverse" : "another order";
 }
 
-/** What the emulated data stores rest on. */
+/** The facts about DataStores on which the emulator relies. */
 export const dataStoreFacts: ReadonlyArray<Fact> = [
 	// The first one, before the others have written.
 	{ what: "A new server may write at once", expected: "600 or more", measure: writesAtOnce },

@@ -24,7 +24,7 @@ export interface Fact {
 	readonly measure: (measuring: Measuring) => string | number;
 }
 
-/** What is expected, in words. */
+/** Returns what is expected, in words. */
 export function expectation({ expected }: Fact): string {
 	return typeIs(expected, "string") ? expected : `${expected[0]} to ${expected[1]} s`;
 }
@@ -48,7 +48,7 @@ export function fails(call: () => unknown, words = ""): string {
 	return tostring(cause).find(words, 1, true)[0] !== undefined ? "fails" : `fails: ${cause}`;
 }
 
-/** What is stored, past the read cache. Yields. */
+/** Returns the stored value, bypassing the read cache. Yields. */
 export function read({ platform, store, key }: Measuring): unknown {
 	const [value] = store.GetAsync(key, platform.uncachedRead);
 	return value;
@@ -67,7 +67,7 @@ export function update(
 	return { value, info, runs };
 }
 
-/** A stored value in words: the same value gives the same words. */
+/** Returns a stored value in words: the same value gives the same words. */
 export function show(value: unknown): string {
 	if (typeIs(value, "string")) return `"${value}"`;
 	if (typeIs(value, "buffer")) return `a buffer "${buffer.tostring(value)}"`;

@@ -35,7 +35,7 @@ export class FactCheck {
 						key: stored.note(`${prefix}${index}${time}`),
 					});
 				};
-				// Any call can fail once: only what comes out twice is told.
+				// Any call can fail once, so report a difference only if it occurs twice.
 				const first = measure("a");
 				const { measured, isGood } = first.isGood ? first : measure("b");
 				tell(measured, isGood);

@@ -31,7 +31,7 @@ function mapOf({ platform }: Measuring): HashMap {
 	return platform.memoryStores.GetHashMap(STORE_NAME);
 }
 
-/** What the emulated messages, memory stores and threads rest on. */
+/** The facts about MessagingService, MemoryStore and threads on which the emulator relies. */
 export const otherFacts: ReadonlyArray<Fact> = [
 	{
 		what: "A server hears its own message after",

@@ -22,7 +22,7 @@ function survivors({ startScript }: Measuring, tasks: TaskLibrary): string {
 	return heard.isEmpty() ? "none" : heard.join();
 }
 
-/** What `ownedTasks` and the emulated scripts rest on. */
+/** The facts about scripts on which `ownedTasks` and the emulator rely. */
 export const scriptFacts: ReadonlyArray<Fact> = [
 	{
 		what: "Threads that outlive a destroyed script, started with task",

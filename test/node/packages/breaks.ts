@@ -45,7 +45,7 @@ function genericsOf({ typeParameters }: { readonly typeParameters?: ReadonlyArra
 	return typeParameters === undefined ? "" : `<${typeParameters.map((each) => each.getText()).join(", ")}>`;
 }
 
-/** The text of a node, with `replace` applied to its outermost parts for which it returns a text. */
+/** Returns the text of a node, with `replace` applied to its outermost parts for which it returns a text. */
 function rewritten(node: ts.Node, replace: (node: ts.Node) => string | undefined): string {
 	const { text } = node.getSourceFile();
 	let [result, at] = ["", node.pos];
@@ -82,7 +82,7 @@ function isSameDependent(member: ts.Node, today: ts.Declaration): boolean {
 	return isDependent && today.members.some((other) => other.getText() === member.getText());
 }
 
-/** The claims for one export. `was` and `now` name it in the two packages. */
+/** Returns the claims for one export. `was` and `now` name it in the two packages. */
 function claimsOf(
 	name: string,
 	node: ts.Declaration,
@@ -153,7 +153,7 @@ export function findBreaks(released: Declarations, today: Declarations, roles: R
 		}
 		if (ts.isInterfaceDeclaration(node) && OPAQUE.includes(node.name.text))
 			return `export type ${node.name.text} = any;`;
-		// A class that the package does not export is no promise.
+		// A class that the package does not export may change.
 		return ts.isClassDeclaration(node)
 			? `export type ${node.name!.text}${genericsOf(node)} = any;`
 			: strictMember(node);

@@ -12,7 +12,7 @@ export interface Declarations {
 /** Roblox's types take most of the time, and are the same in every program. */
 const libraries = new Map<string, ts.SourceFile | undefined>();
 
-/** A program of `roots`, in which `files` are read in place of the disk's. */
+/** Returns a program of `roots`, in which `files` are read in place of the disk's. */
 export function programOf(
 	roots: ReadonlyArray<string>,
 	options: ts.CompilerOptions,
@@ -34,7 +34,9 @@ export function programOf(
 	});
 }
 
-/** The declarations that the settings in `tsconfig` give for `entry`, a path below `rootDir`. Writes nothing. */
+/**
+ * Returns the declarations that the settings in `tsconfig` give for `entry`, a path below `rootDir`. Writes nothing.
+ */
 export function declarationsOf(tsconfig: string, rootDir: string, entry: string): Declarations {
 	const { config } = ts.readConfigFile(tsconfig, (path) => ts.sys.readFile(path)) as { config: unknown };
 	const { options } = ts.parseJsonConfigFileContent(config, ts.sys, dirname(tsconfig));

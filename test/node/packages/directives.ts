@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** The directives that Luau heeds: those above all code. */
+/** Returns the directives that Luau heeds: those above all code. */
 function headerOf(source: string): ReadonlyArray<string> {
 	const [comments] = /^(?:[ \t]*(?:--.*)?\r?\n)*/.exec(source)!;
 	return comments.match(/^--![^\r\n]*/gm) ?? [];

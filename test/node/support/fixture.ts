@@ -46,7 +46,7 @@ export function runFixture(sources: Sources, options: Partial<SpecOptions> = {})
 	return withPlace(sources, (place) => runSpecs({ place, limitSeconds: 60, ...options }));
 }
 
-/** A spec module with one `describe` of this Luau. */
+/** Returns a spec module with one `describe` of this Luau. */
 export function describing(body: string): string {
 	return `return function()\n\tdescribe("fixture", function()\n${body}\n\tend)\nend\n`;
 }

@@ -15,7 +15,7 @@ const FOR_CLIENTS = [
 	...["callStyle", "sameData", "signal", "waiter"].map((name) => `/client/util/${name}`),
 ];
 
-/** Sees that a roblox-ts game's place sends its players Baton's client modules, and no other one. */
+/** Asserts that a roblox-ts game's place replicates Baton's client modules to players, and no others. */
 export function checkReplicated(place: string): void {
 	const paths: Array<string> = [];
 	const sent: Array<string> = [];

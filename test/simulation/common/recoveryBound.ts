@@ -19,7 +19,7 @@ export function endFaults(world: World): void {
 	world.after(OLDER_SECONDS, () => ((world.switches as Writable<Switches>).updateBase = "newest"));
 }
 
-/** When {@link endFaults} was called. Infinite if it was not. */
+/** Returns when {@link endFaults} was called. Infinite if it was not. */
 export function faultsEndedAt({ trace }: World): number {
 	return trace.events.find(({ text }) => text === HEALS)?.at ?? math.huge;
 }

@@ -52,7 +52,7 @@ export interface Api {
 	readonly send: (key: string, id: string) => boolean;
 	/** Changes a profile without a session. Returns false if the profile does not exist, or `change` returns false. */
 	readonly edit: (key: string, change: (data: Data) => boolean) => boolean;
-	/** Only the drop-ins have this. */
+	/** Runs a trade. Only the drop-ins support that. */
 	readonly trade: (handles: ReadonlyArray<Handle>, change: () => void) => boolean;
 	readonly onError: (listener: (message: string, store: string, key: string) => void) => RBXScriptConnection;
 }

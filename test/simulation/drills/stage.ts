@@ -15,7 +15,7 @@ export interface Drill {
 	readonly name: string;
 	/** Yields until the drill is over. */
 	readonly play: (stage: Stage) => void;
-	/** The share of its games whose tails are too large for MemoryStore. */
+	/** The share of this drill's games whose logs are too large for MemoryStore. */
 	readonly bulkyShare?: number;
 	readonly awaitsSweep?: boolean;
 }
@@ -98,7 +98,7 @@ export class Stage {
 		if (to.server.alive && !to.closing) to.join(user);
 	}
 
-	/** Does not yield. */
+	/** Starts the shutdown of a server. Does not yield. */
 	public close(lobby: Lobby): void {
 		lobby.closing = true;
 		coroutine.wrap(() => lobby.server.shutdown())();

@@ -55,7 +55,7 @@ export interface Guest {
 	readonly isActive: () => boolean;
 	/** Replaces the whole data with a changed copy. */
 	readonly replace: (change: (data: Wallet) => void) => void;
-	/** Does not yield. */
+	/** Makes the player leave. Does not yield. */
 	readonly leave: () => void;
 }
 
@@ -111,7 +111,7 @@ export class Bazaar {
 	public readonly sword: Stock<Wallet, Order>;
 	public readonly api: Api;
 
-	/** Does not yield. */
+	/** Sets up the game on a server. Does not yield. */
 	public constructor(
 		public readonly world: World,
 		{ api = "driver", count = 10, shards, server: options, driver, onStep }: BazaarOptions = {},

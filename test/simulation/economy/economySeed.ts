@@ -75,7 +75,7 @@ class Fair {
 		this.isCalm = random.chance(0.2);
 	}
 
-	/** Yields. */
+	/** Plays the game. Yields. */
 	public play(): void {
 		const { world, random } = this;
 		for (const _ of $range(1, random.integer(2, 4))) this.bazaars.push(new Bazaar(world, this.options));
@@ -127,7 +127,7 @@ class Fair {
 		});
 	}
 
-	/** Yields. */
+	/** Joins a user on `bazaar`. Yields. */
 	private enter(bazaar: Bazaar, user: number): Guest | undefined {
 		const since = this.world.now();
 		const guest = bazaar.enter(user);

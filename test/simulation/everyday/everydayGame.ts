@@ -24,7 +24,7 @@ const USERS = [1, 2, 3];
 const ACTIONS = 60;
 /** Covers the longest chain of waits: a write that hangs, its retry pause, and the sync that looks for late writes. */
 const QUIET_SECONDS = 240;
-/** Long enough for a crashed server's lock to expire. */
+/** The timeout of a join, which is long enough for a crashed server's lock to expire. */
 const JOIN_SECONDS = 1200;
 const ORDERS: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
 const EFFECTS: ReadonlyArray<FaultEffect> = ["failBefore", "loseAnswer", "landLate", "delay", "hang", "throttle"];
@@ -89,7 +89,7 @@ export class EverydayGame {
 		this.places = [this.open(), this.open()];
 	}
 
-	/** Yields. Throws if a rule is broken. */
+	/** Plays the game. Yields. Throws if a rule is broken. */
 	public play(): void {
 		const { world, random, trouble } = this;
 		if (trouble !== "shutdowns") for (let left = 3; left > 0; left--) this.addFault();

@@ -19,7 +19,7 @@ export interface Member extends FleetGame {
 /** The originals poll in every frame, which would take most of a run's time at 60 frames a second. */
 const OLD_FRAME_SECONDS = 1;
 
-/** Yields. */
+/** Starts one server of the fleet. Yields. */
 export function startMember(world: World, boot: Boot, library: Library, kind: Kind): Member {
 	const server = world.startServer();
 	return server.run(() => {

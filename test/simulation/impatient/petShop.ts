@@ -155,14 +155,14 @@ export class PetShop {
 		}
 	}
 
-	/** Yields. */
+	/** Saves a profile. Yields. */
 	public save(profile: Profile<Purse>): void {
 		const { acts, edits } = this.ledger;
 		const ids = idsOf(profile.data).filter((id) => id < 0 || !acts[id - 1].isCommit);
 		if (profile.save().success) edits.confirmed(profile.key, ids);
 	}
 
-	/** Yields. */
+	/** Runs a trade between two players. Yields. */
 	public trade(giver: Profile<Purse>, getter: Profile<Purse>): void {
 		const act = this.ledger.begin("trade", this.server, true);
 		const answer = trade(
@@ -210,7 +210,7 @@ export class PetShop {
 		this.tell(act, answer);
 	}
 
-	/** Yields. */
+	/** Makes a player buy coins. Yields. */
 	public buyCoins({ key }: Profile<Purse>): void {
 		const act = this.ledger.begin("purchase", this.server, true);
 		this.ledger.move(act, key, { coins: PET_PRICE });

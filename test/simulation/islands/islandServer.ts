@@ -119,7 +119,7 @@ export class IslandServer {
 		return isAccepted;
 	}
 
-	/** Yields. */
+	/** Saves a profile. Yields. */
 	public send(key: string): Result<unknown> {
 		const { judge, newId } = this.shared;
 		const id = newId();
@@ -129,7 +129,7 @@ export class IslandServer {
 		return sent;
 	}
 
-	/** Yields. */
+	/** Sends a message to `key`. Yields. */
 	public save(key: string): void {
 		(key === GUILD ? this.guild : this.profileOf(key))?.save();
 	}

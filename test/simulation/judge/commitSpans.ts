@@ -9,13 +9,13 @@ export type Answer = Result<unknown> | "put off" | undefined;
 export interface CommitSpan {
 	readonly server: Server;
 	readonly keys: ReadonlyArray<string>;
-	/** Whether it has a lockless key or a message. */
+	/** True if the commit has a lockless key or a message. */
 	readonly reachesOut: boolean;
 	readonly from: number;
 	/** Infinite while the call runs, and after `undecided` until a participant's later edit is stored. */
 	to: number;
 	isAnswered?: boolean;
-	/** The type of the error that has ended it. */
+	/** The type of the error that ended the commit. */
 	cause?: string;
 }
 

@@ -15,7 +15,7 @@ export const REACHED = {
 	logged: `a save after over ${LATE_SAVE_SECONDS.logged} s with tails`,
 };
 
-/** When an autosave or flush must have sent the edit, if nothing goes wrong. */
+/** Returns when an autosave or flush must have sent the edit, if nothing goes wrong. */
 export function saveDueAt({ at, terms }: Edit): number {
 	return at + (terms.saveSeconds ?? SAVE_SECONDS[terms.hasTails ? "logged" : "unlogged"]) + SAVE_SECONDS.write;
 }
@@ -34,7 +34,7 @@ export function isSaveBlocked(
 	return overlaps(waits, from, to);
 }
 
-/** When the edit must be in the log. Infinite if it has to wait for its own commit. */
+/** Returns when the edit must be in the log. Infinite if it has to wait for its own commit. */
 function logDueAt(checker: CheckerContext, edit: Edit): number {
 	const { server, key, at, terms } = edit;
 	const usual = at + LOG_SECONDS.usual;

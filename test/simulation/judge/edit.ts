@@ -31,7 +31,7 @@ export interface Take {
 	readonly isRelease: boolean;
 	readonly isOverwrite: boolean;
 	readonly call?: TraceCall;
-	/** When its transform last ran. */
+	/** When this write's transform last ran. */
 	readonly decidedAt: number;
 	/** The holder's keys, including this one, whose locks could only expire at that time, and had not yet. */
 	readonly young: ReadonlyArray<string>;
@@ -54,39 +54,39 @@ export interface Edit {
 	saved?: Landing;
 	/** When the record's data first had it. Until then, a message waits in the inbox. */
 	appliedAt?: number;
-	/** When it was last written to the primary log, and which logs have it now. */
+	/** When the edit was last written to the primary log, and which logs have it now. */
 	enteredAt?: number;
 	isEntered?: boolean;
 	isSpilled?: boolean;
 	isReleaseLogged?: boolean;
-	/** True if a recovering server would find it in one of the logs. */
+	/** True if a recovering server would find the edit in one of the logs. */
 	isKept?: boolean;
 	/** Set if only a redo record has had it: that record's keys, and when its server withdrew it. */
 	redoKeys?: ReadonlyArray<string>;
 	revokedAt?: number;
-	/** When an ordinary tail has taken it over from a redo record. */
+	/** When the edit moved from a redo record to an ordinary tail. */
 	leftRedoAt?: number;
 	/** When it was first in a redo record that nobody could store, because one of its locks was gone. */
 	overruledAt?: number;
-	/** Whether the spill has it only in a redo record. */
+	/** True if the spill log has the edit only in a redo record. */
 	isSpilledInRedo?: boolean;
-	/** The first acknowledged log write that had it, or else the last one. */
+	/** The first acknowledged log write that had the edit, or else the last one. */
 	carrier?: TraceCall;
-	/** When its own server removed it from the last log that had it, before the record had it. */
+	/** When the edit's own server removed it from the last log that had it, before the record had it. */
 	erasedAt?: number;
 	/** Set once the record is no longer locked by its server. */
 	take?: Take;
 	/** An earlier write that ended the lock, after which its server got the lock back. */
 	lapse?: Take;
-	/** When a call reported that it is stored. */
+	/** When a call reported that the edit is stored. */
 	confirmedAt?: number;
 	/** The start of a restore, erasure or offline edit that replaced the data without having read this edit. */
 	overwrittenAt?: number;
 	/** Whether `onLockLost` has fired for its session. */
 	isLockLossReported?: boolean;
-	/** True if it was never stored, and another holder's edit has its id. */
+	/** True if the edit was never stored, and another holder's edit has its id. */
 	isRedone?: boolean;
-	/** True if a load has lacked it, and that loss has been checked. */
+	/** True if a load has lacked the edit, and that loss has been checked. */
 	isLost?: boolean;
 }
 

@@ -58,11 +58,11 @@ function spanOf(call: TraceCall): CallSpan {
 
 /** What went wrong for one server, as the trace shows it. Baton's own warnings play no part. */
 export class Incidents {
-	/** When it last ran: now, its end, or the start of the pause in which it ended. */
+	/** When the server last ran: now, its end, or the start of the pause in which it ended. */
 	public readonly stoppedAt: number;
 	/** True if the server shut down instead of crashing, and so could have kept retrying. */
 	public readonly hasClosed: boolean;
-	/** When it began to close. */
+	/** When the server began to close. */
 	public readonly closingAt?: number;
 	public readonly calls: ReadonlyArray<TraceCall>;
 	public readonly freezes = new Array<Span>();

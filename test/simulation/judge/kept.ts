@@ -25,7 +25,7 @@ export interface Load {
 	readonly server: Server;
 	readonly key: string;
 	readonly ids: ReadonlyArray<defined>;
-	/** When it began. */
+	/** When the load began. */
 	readonly since: number;
 }
 

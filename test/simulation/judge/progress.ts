@@ -16,7 +16,7 @@ function isReportedLost({ server, key, at, isLockLossReported = false }: Edit): 
 	return isLockLossReported || tellsLoss(server, at, key);
 }
 
-/** When the edit must be saved at the latest, if the faults ended at `healedAt`. */
+/** Returns when the edit must be saved at the latest, if the faults ended at `healedAt`. */
 function recoveryDueAt(edit: Edit, healedAt: number): number {
 	// A crashed server may have left a session lock on a lockless key.
 	const freeAt = healedAt + (edit.terms.kind === "lockless" ? LOCK_EXPIRY_SECONDS : 0);

@@ -127,7 +127,7 @@ export class Trail {
 		return this.ofKey.get(key) ?? [];
 	}
 
-	/** The write that has ended a server's last lock of a key, as of `at`. */
+	/** Returns the write that has ended a server's last lock of a key, as of `at`. */
 	public takeOf({ name }: Server, key: string, at = math.huge): Take | undefined {
 		return this.takes
 			.get(`${name} ${key}`)
@@ -144,7 +144,7 @@ export class Trail {
 		);
 	}
 
-	/** Whether one of those was not its own release. */
+	/** Returns true if the server lost its lock of `key` in this interval other than by releasing it. */
 	public wasTaken(server: Server, key: string, from: number, to: number): boolean {
 		return this.takesOf(server, key, from, to).some(({ isRelease }) => !isRelease);
 	}
@@ -159,7 +159,7 @@ export class Trail {
 		return this.locks.get(key!)?.some(({ from, to }) => from <= answeredAt && to >= at - CACHE_SECONDS) === true;
 	}
 
-	/** The edits that wait in a record as messages. */
+	/** Returns the edits that wait in a record as messages. */
 	public waitingIn(key: string): ReadonlySet<defined> {
 		const { idOfMessage } = this.reader;
 		const raw = this.stored.get(key)?.version.packed.value as RawRecord | undefined;

@@ -11,7 +11,7 @@ export interface Holdings {
 	readonly items: ReadonlyArray<number>;
 	/** The ids of the messages ("letters") that it has received, in order. */
 	readonly letters: ReadonlyArray<number>;
-	/** Only in games with bulky data. */
+	/** The wallet's large values, which exist only in games with bulky data. */
 	readonly belongings?: BulkData;
 }
 
@@ -21,7 +21,7 @@ export const NEW_GUILD: Holdings = { deposits: [], operations: [], coins: 0, ite
 /** What a deposit adds. */
 export interface Gift {
 	readonly coins: number;
-	/** True if it creates an item, which gets the deposit's id. */
+	/** True if the deposit creates an item, which gets the deposit's id. */
 	readonly hasItem: boolean;
 }
 

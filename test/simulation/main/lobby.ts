@@ -50,7 +50,7 @@ export interface Game {
 	readonly isCalm: boolean;
 	/** True in the larger games, in which clocks may drift. */
 	readonly isRich: boolean;
-	/** Undefined uses Baton's default. */
+	/** The drivers' autosave period. Undefined uses Baton's default. */
 	readonly autosaveSeconds?: number;
 	readonly lockWaitSeconds: number;
 	readonly lockTtlSeconds: number;
@@ -120,7 +120,7 @@ export class Lobby {
 	public constructor(
 		public readonly rules: Game,
 		options: ServerOptions,
-		/** Whether it takes part in lock handoff. A server that plays an older build does not. */
+		/** True if the server takes part in lock handoff. One that plays an older build does not. */
 		public readonly handoff: boolean,
 		/** False gives the wallets' driver `tails: false`. */
 		private readonly hasTails = true,

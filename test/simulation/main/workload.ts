@@ -17,7 +17,7 @@ import { JOURNALS } from "../common/faultPlan";
 const orders: ReadonlyArray<ShutdownOrder> = ["removingFirst", "closeFirst", "closeOnly", "interleaved"];
 const services: ReadonlyArray<ServiceName | undefined> = ["DataStore", "Messaging", "MemoryStore", undefined];
 const HOUR = 3600;
-/** Longer than a trade retries the write of its decision. */
+/** The length of an outage that outlasts a trade's retries of its decision. */
 const UNDECIDED_SECONDS = 35;
 /** The index in `tempers` of the first server event. The players' actions come before it. */
 const FIRST_OF_SERVERS = 24;

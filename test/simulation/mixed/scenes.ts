@@ -57,7 +57,7 @@ function play(shop: Shop, random: SeededRandom, clicks: ReadonlyArray<Click>, pa
 	stop();
 }
 
-/** Yields. */
+/** Sometimes ends the server. Yields. */
 function maybeEnd({ server }: Shop, random: SeededRandom): void {
 	if (random.chance(0.4)) server.crash();
 	else if (random.chance(0.7))

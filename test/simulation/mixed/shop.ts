@@ -81,7 +81,7 @@ export class Shop {
 		});
 	}
 
-	/** Does nothing if the user is already here. */
+	/** Joins a user, unless they are already on this server. */
 	public join(user: number): void {
 		const { server, guests } = this;
 		if (guests.has(user) || !server.alive || server.closing) return;
@@ -165,7 +165,7 @@ export class Shop {
 		this.commit([keyOfSide(from, "coins")], (show, id) => this.api.trade([sender], change(show, id)), [key]);
 	}
 
-	/** Yields. */
+	/** Saves a profile. Yields. */
 	public save(user: number, side: Side): void {
 		if (!this.has(user, side)) return;
 		const { coins, pets } = this.guests.get(user)!;
@@ -174,7 +174,7 @@ export class Shop {
 		if (pets!.save().success) this.town.edits.confirmed(pets!.key, ids);
 	}
 
-	/** Yields. */
+	/** Runs a trade between two players. Yields. */
 	public trade(a: number, b: number, side: Side): void {
 		if (a === b || !this.has(a, side) || !this.has(b, side)) return;
 		const [one, other] = [this.guests.get(a)!, this.guests.get(b)!];

@@ -9,7 +9,7 @@ import { GUILD, GUILDS, keyOfSide, PETS, Shop, Side } from "./shop";
 export const SIDES: ReadonlyArray<Side> = ["coins", "pets"];
 /** The longest that a write hangs, plus the pause before its retry. */
 const SETTLE_SECONDS = 70;
-/** Covers three autosaves of ProfileService. */
+/** How long a message may take to arrive: three autosaves of ProfileService. */
 const MAIL_SECONDS = 100;
 
 export interface TownOptions {

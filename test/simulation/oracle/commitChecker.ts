@@ -9,17 +9,17 @@ export interface Operation {
 	readonly kind: "trade" | "transaction" | "purchase";
 	readonly server: Server;
 	readonly startedAt: number;
-	/** The records that it changes; known once its function has run. */
+	/** The records that the commit changes, which are known once its function has run. */
 	keys: ReadonlyArray<string>;
 	told?: Told;
-	/** The id that its game has given it. */
+	/** The `id` option of the commit. */
 	name?: string;
 }
 
 /** Checks every trade, transaction and purchase: which records hold it, and whether its result was true. */
 export class CommitChecker {
 	public readonly all = new Array<Operation>();
-	/** The records that hold each, as a reader resolves them. */
+	/** For each commit, the records in which a reader would find it. */
 	private readonly holders = new Map<number, Set<string>>();
 
 	public constructor(private readonly broken: (key: string, text: string) => void) {}
@@ -74,7 +74,7 @@ export class CommitChecker {
 		this.broken(this.firstOf(operation), `operation ${id} changed ${holders} of ${operation.keys.size()} records`);
 	}
 
-	/** Whether it has changed its records. */
+	/** Returns true if the commit has changed its records. */
 	public hasCommitted({ id }: Operation): boolean {
 		return this.holders.has(id);
 	}

@@ -5,14 +5,14 @@ import { Oracle } from "./oracle";
 /** How much of the trace a failure's report shows. */
 const LINES = 160;
 
-/** Which rules were broken, what was thrown, and what had happened to the first one's key. */
+/** Returns which rules were broken, what was thrown, and what had happened to the first one's key. */
 export function failureText(title: string, world: World, oracle: Oracle, thrown: unknown): string {
 	const told = oracle.violations.map(({ at, key, text }) => `  ${string.format("%.3f", at)} ${key}: ${text}`);
 	if (thrown !== undefined) told.push(tostring(thrown));
 	return `${title}:\n${told.join("\n")}\n${timeline(world, oracle)}`;
 }
 
-/** What happened to the first broken rule's key, up to a little after it broke. */
+/** Returns what happened to the first broken rule's key, up to a little after it broke. */
 function timeline(world: World, oracle: Oracle): string {
 	const [first] = oracle.violations;
 	if (first === undefined) return "";

@@ -32,7 +32,7 @@ export class KeptMessages {
 		return this.keepers.has(id);
 	}
 
-	/** Whether a committed transaction has kept it, so that it has to arrive. */
+	/** Returns true if a committed transaction has kept the message, which must therefore arrive. */
 	public isOwed(id: number): boolean {
 		return [...(this.keepers.get(id) ?? new Set<string>())].some((tx) => this.isCommitted(tx));
 	}

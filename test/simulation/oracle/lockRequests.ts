@@ -10,7 +10,7 @@ export interface Request {
 	readonly token?: string;
 }
 
-/** All that were sent so far, oldest first. */
+/** Returns all release requests that were sent so far, oldest first. */
 export function requestsIn(world: World): Array<Request> {
 	return world.trace.calls.mapFiltered(({ op, message, at, server }) => {
 		if (op !== "PublishAsync" || message?.find('"T":"Q"', 1, true)[0] === undefined) return undefined;

@@ -13,9 +13,9 @@ export interface Letter {
 	readonly id: number;
 	readonly key: string;
 	readonly server: Server;
-	/** Sent once, and so in the order of the calls. */
+	/** True if the message was sent only once, and must therefore arrive in the order of the calls. */
 	readonly isPlain: boolean;
-	/** The transaction that it belongs to. */
+	/** The transaction that sent the message. */
 	readonly operation?: Operation;
 	told?: LetterTold;
 }

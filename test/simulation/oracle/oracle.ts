@@ -32,15 +32,15 @@ export interface Deposit extends Gift {
 	readonly key: string;
 	readonly server: Server;
 	readonly at: number;
-	/** Number of the profile object that took it. */
+	/** The number of the profile object that accepted the deposit. */
 	readonly session: number;
-	/** Queued on a lockless profile, and so written under no session's lock. */
+	/** True if the deposit was queued on a lockless profile, and so is written under no session lock. */
 	readonly isQueued: boolean;
-	/** When a call reported that it is stored. */
+	/** When a call reported that the deposit is stored. */
 	acknowledgedAt?: number;
 	/** True if the call that should have accepted it has failed. */
 	isRefused?: boolean;
-	/** What it has left a wallet with. */
+	/** The wallet's large values after the deposit. */
 	belongings?: BulkData;
 }
 
@@ -129,7 +129,7 @@ export class Oracle {
 		return name === undefined || !this.silent.has(name);
 	}
 
-	/** A number for a profile object. */
+	/** Returns a number for a profile object. */
 	public newSession(): number {
 		this.sessions += 1;
 		return this.sessions;

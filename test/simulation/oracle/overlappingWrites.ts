@@ -45,7 +45,7 @@ export function overlapsIn(calls: ReadonlyArray<TraceCall>): ReadonlyArray<Overl
 		const { service, op, server, store = "", key = "", at } = call;
 		if (service !== "DataStore" || op !== "UpdateAsync") continue;
 		if (store.sub(1, 2) === "CK" || key.sub(1, 2) === "CK") continue;
-		// It never left its server.
+		// This call never left its server.
 		if (call.outcome === "failed" && call.answeredAt === undefined) continue;
 		const place = `${server} ${store} ${key}`;
 		const earlier = (open.get(place) ?? []).filter(

@@ -70,7 +70,7 @@ export class RecordChecker {
 	private readonly takes = new Array<{ readonly at: number; readonly by?: string }>();
 	/** When the lock's holder last wrote; others may have written since. */
 	public heldAt = 0;
-	/** The same by the store's time, in milliseconds. */
+	/** Like `heldAt`, but in milliseconds on the store's clock. */
 	private heldTime = 0;
 	private fence?: Fence;
 	/** The id of the last `Pending` that the replay of a redo record has written. */
@@ -201,7 +201,7 @@ export class RecordChecker {
 		const was = before?.Meta;
 		if ((Meta.FlushFloor ?? 0) < (was?.FlushFloor ?? 0)) this.broken("its FlushFloor fell");
 		for (const [writer, flush] of pairs(was?.Flushed ?? {})) {
-			// One that ends leaves its highest number in the floor.
+			// A writer that is removed leaves its highest number in `FlushFloor`.
 			if ((Meta.Flushed?.[writer] ?? Meta.FlushFloor ?? 0) < flush)
 				this.broken(`the lane of ${writer} went back`);
 		}
@@ -289,7 +289,7 @@ export class RecordChecker {
 			if (server.name !== writer && server.name !== stopped)
 				this.broken(`deposit ${id} of ${server.name} was written by ${writer}`);
 			if (deposit.isRefused === true) this.broken(`deposit ${id} was refused, and is stored`);
-			// In its source's order.
+			// The deposits of one session must be stored in order.
 			if ((this.lastOf.get(session) ?? 0) > id)
 				this.broken(`deposit ${id} comes after a later one of its source`);
 			this.lastOf.set(session, id);
@@ -411,7 +411,7 @@ export class RecordChecker {
 		);
 	}
 
-	/** The server that released the record last. */
+	/** Returns the server that released the record last. */
 	private releaserOf(record: StoredRecord | undefined): string | undefined {
 		const token = record?.Meta.ReleasedToken;
 		return token !== undefined ? this.locks.get(token)?.jobId : undefined;

@@ -50,22 +50,22 @@ export class StoredJournals {
 		return this.makers.get(token);
 	}
 
-	/** The decision that is stored for a transaction. */
+	/** Returns the decision that is stored for a transaction. */
 	public marker(id: string): TxOutcome | undefined {
 		return this.markers.get(id);
 	}
 
-	/** The first decision of a transaction, whether it is still stored or not. */
+	/** Returns the first decision of a transaction, whether it is still stored or not. */
 	public decisionOf(id: string): TxOutcome | undefined {
 		return this.decided.get(id);
 	}
 
-	/** The journal that is stored under a key. */
+	/** Returns the journal that is stored under a key. */
 	public journal(key: string): Journal | undefined {
 		return this.journals.get(key);
 	}
 
-	/** How many journals and markers are stored. */
+	/** Returns how many journals and markers are stored. */
 	public count(): { readonly journals: number; readonly markers: number } {
 		return { journals: this.journals.size(), markers: this.markers.size() };
 	}

@@ -11,7 +11,7 @@ import { Post } from "../message/post";
 const KEY = "the key of the specs";
 const SECRET = "OpenCloudKey";
 
-/** A machine outside the game, with a desk over Open Cloud. */
+/** A machine outside the game that runs the admin tools through Open Cloud. */
 export class Office {
 	public readonly machine: Server;
 	public readonly cloud: EmulatedOpenCloud;
@@ -31,12 +31,12 @@ export class Office {
 		this.desk = this.open.desk;
 	}
 
-	/** Calls the desk on its machine. */
+	/** Runs `call` with the `Desk`, on its machine. */
 	public ask<T>(call: (desk: Desk) => Result<T>): Result<T> {
 		return this.machine.run(() => call(this.desk));
 	}
 
-	/** How many messages wait for a user. */
+	/** Returns how many messages wait for a user. */
 	public waitingFor(userId: number): number {
 		return this.ask((desk) => desk.look(userId))
 			.unwrap()
@@ -44,7 +44,7 @@ export class Office {
 	}
 }
 
-/** Plays with a game server that knows messages, and an office outside. */
+/** Runs `body` with a game server that defines messages, and an {@link Office}. */
 export function withOffice(
 	body: (office: Office, post: Post, world: World) => void,
 	options: WorldOptions = {},

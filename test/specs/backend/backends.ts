@@ -7,7 +7,7 @@ export const increment: Transform<number> = (value, info) => {
 	return { write: { n }, userIds: info?.userIds ?? [], metadata: info?.metadata ?? {}, report: n };
 };
 
-/** A transform that writes `value`. */
+/** Returns a transform that writes `value`. */
 export function put(value: unknown, userIds: ReadonlyArray<number> = [], metadata: object = {}): Transform<true> {
 	return () => ({ write: value, userIds, metadata, report: true });
 }
@@ -17,12 +17,12 @@ export function look(value: unknown, info: RecordInfo | undefined): { report: { 
 	return { report: { value, info } };
 }
 
-/** The stored count as a fresh read shows it. */
+/** Returns the stored count as a fresh read shows it. */
 export function countOf(backend: Backend, key: string): number | undefined {
 	return (backend.read(key, true).unwrap()?.value as { n: number } | undefined)?.n;
 }
 
-/** Throws unless the answer wrote and reported `report`. */
+/** Throws unless the update wrote a value and reported `report`. */
 export function expectWrote<R>(answer: Result<Answer<R>>, report: R): void {
 	const { wrote, report: told } = answer.unwrap();
 	if (!wrote) error("nothing was written", 2);

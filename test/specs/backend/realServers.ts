@@ -5,13 +5,13 @@ import { World } from "../../../kit/cloud/world";
 import { DATABASES } from "../host";
 
 const SECRET = "RecordServer";
-/** As `tools/host/recordServer.ts` has it. */
+/** The record server's token, which must equal that in `tools/host/recordServer.ts`. */
 const TOKEN = "the-token-of-the-specs";
 
 /** The web servers that keep records as they should: the specs' own, and Baton's on each database that is here. */
 export const GOOD_SERVERS = ["enforcing", ...DATABASES] as const;
 
-/** The backend over a web server of this machine, with the secret that Baton's record server wants. */
+/** Returns the backend over a web server of this machine, with the secret that Baton's record server wants. */
 export function realBackend(world: World, url: string, options: Partial<HttpOptions> = {}): BackendFactory {
 	world.services.web.setSecret(SECRET, TOKEN);
 	return httpBackend({

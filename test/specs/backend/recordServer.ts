@@ -1,18 +1,18 @@
 import { decodeJson, encodeJson } from "../../../kit/cloud/json";
 import { WebRequest, WebResponse } from "../../../kit/cloud/http/web";
 
-/** What an API may do wrong. */
+/** The ways in which the mock API can misbehave. */
 export interface Faulty {
 	readonly ignoresIfMatch?: boolean;
 	readonly ignoresIfNoneMatch?: boolean;
-	/** Makes records for a PUT with If-Match where there is none. */
+	/** Makes the API wrongly accept a PUT with If-Match for a missing record. */
 	readonly createsForIfMatch?: boolean;
 	readonly etag?: "none" | "weak" | "lowerCase";
-	/** What it answers to a failed precondition instead of 412. */
+	/** The status that the API returns for a failed precondition instead of 412. */
 	readonly failedStatus?: number;
-	/** Statuses of the next requests, by method, instead of doing anything. */
+	/** The statuses with which the API rejects its next requests, by method. */
 	readonly next?: Record<string, Array<number>>;
-	/** The headers of those answers. */
+	/** The headers of the responses in `next`. */
 	readonly headers?: Record<string, string>;
 }
 
@@ -25,7 +25,7 @@ interface Kept {
 export class RecordServer {
 	public readonly requests = new Array<WebRequest>();
 	public readonly records = new Map<string, Kept>();
-	/** Runs before each PUT or DELETE is looked at, as another writer would. */
+	/** Runs before each PUT or DELETE is handled, so that a spec can act as a concurrent writer. */
 	public beforeWrite?: (path: string) => void;
 	private writes = 0;
 
@@ -48,7 +48,7 @@ export class RecordServer {
 		this.records.set(path, { body, etag: this.writes });
 	}
 
-	/** The value stored at a path. */
+	/** Returns the value stored at a path. */
 	public valueAt(path: string): unknown {
 		const kept = this.records.get(path);
 		return kept === undefined ? undefined : (decodeJson(kept.body) as { value: unknown }).value;
@@ -59,7 +59,7 @@ export class RecordServer {
 		this.write(path, encodeJson({ value, userIds: [], metadata: {} }));
 	}
 
-	/** How many requests of a method came for a path. */
+	/** Returns how many requests of a method came for a path. */
 	public count(method: string, path: string): number {
 		return this.requests.filter((each) => each.method === method && each.path === path).size();
 	}

@@ -9,12 +9,12 @@ export interface Bag {
 	readonly house: { readonly map: buffer };
 }
 
-/** The bytes of the house's map, as text. */
+/** Returns the bytes of the house's map, as text. */
 export function mapOf(data: Bag): string {
 	return buffer.tostring(data.house.map);
 }
 
-/** Writes to the buffer that these data hold, wherever they are from. */
+/** Writes `text` into the buffer of `data`, in place. */
 export function scribble(data: Bag, text = "X"): void {
 	buffer.writestring(data.house.map, 0, text);
 }
@@ -29,7 +29,7 @@ export class Village extends Game<Bag> {
 		super(world, { ...options, driver: { defaults: { coins: 0, house: houseOf("....") }, ...options.driver } });
 	}
 
-	/** The map that is stored. */
+	/** Returns the stored map as text. */
 	public storedMap(key?: string): string {
 		return mapOf(this.record(key)!.Data as Bag);
 	}

@@ -3,7 +3,7 @@ import { Server } from "../../../kit/cloud/server";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World, WorldOptions } from "../../../kit/cloud/world";
 
-/** A world with one server; `body` runs on it, with its data store `Coins`. */
+/** Runs `body` on the only server of a new world, with the DataStore `Coins`. */
 export function onServer(options: WorldOptions, body: (store: Store, server: Server, world: World) => void): World {
 	return simulate(options, (world) => {
 		const server = world.startServer();
@@ -12,7 +12,7 @@ export function onServer(options: WorldOptions, body: (store: Store, server: Ser
 	});
 }
 
-/** The error of a call on a server, or undefined. */
+/** Runs `call` on a server, and returns its error or undefined. */
 export function problemOf(server: Server, call: () => unknown): string | undefined {
 	return server.run(() => {
 		const [worked, problem] = pcall(call);

@@ -19,7 +19,7 @@ export interface Pets {
 	plot?: string;
 }
 
-/** Ann has the dragon at first. Dan is not here. */
+/** The players' user ids. Ann has the dragon at first, and Dan is offline. */
 export const [ANN, BOB, CAT, DAN] = [1, 2, 3, 4];
 export const GUILD = "Guild";
 export const keyOf = (user: number) => `Player_${user}`;
@@ -96,7 +96,7 @@ export class PetShop extends Game<Pets> {
 		return started.answer!;
 	}
 
-	/** Throws if an edit yields. */
+	/** Moves a pet between two players with two edits. Throws if an edit yields. */
 	public give(from: number, to: number, pet = "dragon", addsFirst = true): void {
 		const clicked = this.start(() => {
 			const [giver, friend] = [this.driver.get(from), this.driver.get(to)];
@@ -130,13 +130,13 @@ export class PetShop extends Game<Pets> {
 		this.server.leave(this.of(user).player!);
 	}
 
-	/** Everybody leaves, so the server closes. Yields until it has. */
+	/** Makes all players leave, and yields until the server has closed. */
 	public desert(): void {
 		for (const player of this.server.platform.players.GetPlayers()) this.server.leave(player);
 		this.server.shutdown();
 	}
 
-	/** This server's data store calls fail, all of them or those that match. */
+	/** Makes this server's DataStore calls fail: all of them, or those that match `where`. */
 	public outage(where: Partial<Fault> = {}) {
 		return this.world.faults.add({ service: "DataStore", server: this.server, effect: "failBefore", ...where });
 	}
@@ -149,7 +149,7 @@ export class PetShop extends Game<Pets> {
 		this.world.store(STORE).set(keyOf(DAN), { ...record, Meta: { ...record.Meta, Inbox } });
 	}
 
-	/** The coins that Dan would join with. */
+	/** Returns the coins that Dan would join with. */
 	public tips(): number | undefined {
 		return this.run(() => this.driver.peek(DAN)).unwrap()?.coins;
 	}
@@ -158,7 +158,7 @@ export class PetShop extends Game<Pets> {
 		return countKept(this.record(key)?.Meta.Inbox);
 	}
 
-	/** Lets Ann, Bob and Cat in, and names those who have the pet, once for each copy. */
+	/** Joins Ann, Bob and Cat, and returns the names of the pet's owners, once for each copy. */
 	public owners(pet = "dragon"): string {
 		const owners = new Array<number>();
 		for (const user of [ANN, BOB, CAT]) {
@@ -171,15 +171,15 @@ export class PetShop extends Game<Pets> {
 
 interface Scene extends WorldOptions {
 	readonly driver?: Partial<DriverOptions<Pets>>;
-	/** Ballast in every record. */
+	/** The size of the padding in every record. */
 	readonly kilobytes?: number;
-	/** What the other server runs. */
+	/** The release that the server `other` runs. */
 	readonly release?: Release;
-	/** What `shop` runs. */
+	/** The release that the server `shop` runs. */
 	readonly shopRelease?: Release;
 }
 
-/** Ann, Bob and Cat play on `shop` with live latencies; `other` is empty. */
+/** Runs `body` with live latencies. Ann, Bob and Cat play on `shop`, and `other` is empty. */
 export function playPets(body: (shop: PetShop, other: PetShop, world: World) => void, scene: Scene = {}): void {
 	simulate({ profile: "live", ...scene }, (world) => {
 		const plot = "x".rep((scene.kilobytes ?? 0) * 1000);

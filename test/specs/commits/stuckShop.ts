@@ -31,7 +31,7 @@ export function finish(shop: PetShop, how: (typeof ENDS)[number]): void {
 	else shop.desert();
 }
 
-/** Who has the pet, and Bob's coins. */
+/** Returns who has the pet, and Bob's coins. */
 export function state(other: PetShop, kind: Kind = "trade"): string {
 	return `${other.owners(petOf(kind))} ${other.of(BOB).data.coins}`;
 }

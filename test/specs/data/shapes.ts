@@ -5,7 +5,7 @@ import { SeededRandom } from "../../../kit/cloud/random";
 export interface Shape<T = defined> {
 	readonly start: (random: SeededRandom) => T;
 	readonly change: (value: T, random: SeededRandom) => T;
-	/** What one change may add to a patch. */
+	/** The most bytes that one change may add to a patch. */
 	readonly bytes: number;
 }
 
@@ -16,7 +16,7 @@ export function listOf<T extends defined>(count: number, make: (index: number) =
 const shape = <T>(bytes: number, start: Shape<T>["start"], change: Shape<T>["change"]) =>
 	({ bytes, start, change }) as unknown as Shape;
 
-/** A list in which one element is removed, inserted, moved or changed. */
+/** Returns a list in which one element is removed, inserted, moved or changed. */
 function list<T extends defined>(
 	bytes: number,
 	size: number,
@@ -38,7 +38,7 @@ function list<T extends defined>(
 	);
 }
 
-/** A text in which a few characters give way to a word, or to nothing. */
+/** Returns a text in which a few characters give way to a word, or to nothing. */
 function text(words: number, word: (random: SeededRandom) => string): Shape {
 	return shape(
 		60,
@@ -67,7 +67,7 @@ const pets = list(70, 100, petOf, (pet) => ({ ...pet, level: pet.level + 1 }));
 const plot = text(200, (random) => `wall,${random.integer(0, 99)},0,${random.integer(0, 99)};`);
 const flip = (flag: boolean) => !flag;
 
-/** Three values of a shape in a list, each inside a table, or bare. */
+/** Returns three values of a shape in a list, each inside a table, or bare. */
 function inside(inner: Shape, isBare = false): Shape {
 	return shape(
 		inner.bytes + 50,

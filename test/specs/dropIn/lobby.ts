@@ -23,7 +23,7 @@ export class Lobby {
 		return this.server.run(() => this.store.StartSessionAsync(key, params));
 	}
 
-	/** Returns what was stored. */
+	/** Saves a profile, and returns the stored data. */
 	public save(profile: StoreProfile<Data>): Data {
 		return this.server.run(() => {
 			profile.Save();

@@ -11,7 +11,7 @@ export interface Market {
 	readonly world: World;
 	readonly ann: Profile;
 	readonly bob: Profile;
-	/** Runs a trade of the two. Returns its answer as a text. */
+	/** Runs a trade between Ann and Bob, and returns its result as text. */
 	readonly trade: (change?: () => defined | void) => string;
 	/** Ann sells her pet to Bob for his 100 coins. */
 	readonly sell: () => boolean;
@@ -45,7 +45,7 @@ export const textOf = (...all: Array<{ Data: Data }>) =>
 export const BEFORE = "0/1 100/0";
 export const AFTER = "100/0 0/1";
 
-/** What a new server loads. */
+/** Returns the data that a new server loads for `keys`. */
 export function loaded(world: World, keys = ["a", "b"]): string {
 	const fresh = new Lobby(world);
 	return textOf(...keys.map((key) => fresh.start(key, { Cancel: () => false })));

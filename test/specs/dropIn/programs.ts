@@ -46,7 +46,7 @@ function common(profile: AnyProfile): object {
 }
 
 export function storeSteps(library: ProfileStoreModule, log: Log, isMock: boolean): Steps {
-	// The moments of autosaves are not promised.
+	// Neither library guarantees when it autosaves, so keep autosaves out of the comparison.
 	library.SetConstant("AUTO_SAVE_PERIOD", 10_000);
 	library.SetConstant("MAX_MESSAGE_QUEUE", 3);
 	library.OnOverwrite.Connect((...args) => log("OnOverwrite", ...args));
@@ -133,7 +133,7 @@ export function serviceSteps(library: ProfileServiceModule, log: Log, isMock: bo
 		const { GlobalUpdates: updates } = profile;
 		profile.ListenToRelease(() => log("released", profile.IsActive()));
 		profile.ListenToHopReady(() => log("hop ready", profile.MetaData.MetaTagsLatest));
-		// Before that, these signals depend on the moments of autosaves.
+		// Before the last save, these signals depend on the timing of autosaves.
 		let isLast = false;
 		profile.ListenToHopReady(() => (isLast = true));
 		profile.MetaTagsUpdated.Connect((tags) => isLast && log("last tags", tags));

@@ -28,7 +28,7 @@ export class Scene {
 	public readonly ann: Profile<Data>;
 	public readonly bob: Profile<Data>;
 	public readonly cat: Profile<Data>;
-	/** Adds its value to the recipient's coins. */
+	/** A message that adds its value to the recipient's coins. */
 	public readonly gift: Message<number>;
 	private readonly custom: Message<number>;
 	private onCustom: Change = () => {};

@@ -9,7 +9,7 @@ import { holds, same } from "../assertions";
 
 export const PAID = 30;
 
-/** A call under way. */
+/** A call that has started, and its result once it returns. */
 export interface Running {
 	status?: string;
 	seconds?: number;
@@ -48,7 +48,7 @@ export class Shop extends Bazaar {
 		return this.start(() => this.sword.run(guest.profile, { tag, coins: SWORD_PRICE }));
 	}
 
-	/** Yields until the call has answered. */
+	/** Yields until the call has returned, and returns its status. */
 	public statusOf(running: Running): string {
 		this.world.waitUntil(() => running.status !== undefined, 100);
 		return running.status!;
@@ -62,12 +62,12 @@ export class Shop extends Bazaar {
 		return this.statusOf(this.startSword(tag, guest));
 	}
 
-	/** A fault on this server's updates of a store. */
+	/** Adds a fault to this server's updates of a store. */
 	public fault(store: string, fault: Omit<Fault, "service">) {
 		return this.world.faults.add({ service: "DataStore", op: "UpdateAsync", store, server: this.server, ...fault });
 	}
 
-	/** The next server of user 1, once that has nothing open. */
+	/** Starts the next server of user 1, and yields until that user has no open request. */
 	public next(options = this.options): Shop {
 		const shop = new Shop(this.world, options);
 		shop.awaitSettled();
@@ -79,7 +79,7 @@ export class Shop extends Bazaar {
 		this.world.waitUntil(() => !hasOpenRequest(this.world, 1), 200);
 	}
 
-	/** Crashes right after its next write of a store, which it does not hear of. */
+	/** Crashes the server after its next write to `store` is applied, before the response. */
 	public crashAfter(store: string, begin: () => unknown): void {
 		this.fault(store, { effect: "crashAfter", durableOnly: true });
 		begin();
@@ -102,7 +102,7 @@ export class Shop extends Bazaar {
 	}
 }
 
-/** The bank has granted a deposit, and the player has left without the answer. */
+/** Leaves a request open: the bank has granted a deposit, and the player has left before receiving the answer. */
 export function leaveOpen(shop: Shop): void {
 	shop.fault("Counters", { effect: "hang", lands: true });
 	shop.startDeposit();
@@ -126,7 +126,7 @@ export function answerCount(world: World, store = "Counters", key = BANK): numbe
 	return ((stateOf(world, store, key)?.Answers ?? {}) as unknown as Map<string, unknown>).size();
 }
 
-/** Plays with live latencies and strict conflicts. */
+/** Runs a spec with live latencies and strict write conflicts. */
 export function play(
 	body: (shop: Shop, world: World) => void,
 	options: BazaarOptions = {},

@@ -4,7 +4,7 @@ import { expectText, must } from "../assertions";
 import { Game, KEY } from "../game";
 import { awaitBeat, lastBeat, Servers, Setting, withoutTails, withServers } from "./servers";
 
-/** One of the numbered lock scenarios: it throws where its verdict is another. */
+/** One of the numbered lock scenarios. It throws if its outcome is not the expected one. */
 export interface Scenario {
 	readonly number: number;
 	readonly title: string;
@@ -160,7 +160,7 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 			servers.deafen(s1);
 			servers.midSession();
 			const map = s3.server.platform.memoryStores.GetHashMap("CKPresence");
-			// The holder's own beats stay away, so that only this key counts.
+			// The holder's own heartbeats fail, so that only this key counts.
 			awaitBeat(s1.server);
 			world.faults.add({ service: "MemoryStore", op: "SetAsync", server: s1.server, effect: "failBefore" });
 			const coming = s2.coming();
@@ -208,7 +208,7 @@ export const LOCK_SCENARIOS: ReadonlyArray<Scenario> = [
 			const { s1, s2, s3 } = servers;
 			servers.settle(s1, 5);
 			awaitBeat(s1.server);
-			// The winner shall not hand over, or the second would get the lock by asking.
+			// The winner must not receive release requests, or the second server would get the lock by asking.
 			servers.deafen(s2);
 			servers.deafen(s3);
 			s1.server.crash();

@@ -14,7 +14,7 @@ import { Coins, Game, GameOptions, KEY, SETTLE_SECONDS, STORE } from "../game";
 
 export const PROFILES: ReadonlyArray<LatencyProfileName> = ["fast", "near", "live"];
 
-/** What a run of several servers is set up with. */
+/** The options of {@link withServers}. */
 export interface Setting {
 	readonly profile?: LatencyProfileName;
 	readonly seed?: number;
@@ -23,11 +23,11 @@ export interface Setting {
 	/** Seconds by which a scenario's {@link Servers.midSession} moves the clocks, the second server's the other way. */
 	readonly step?: number;
 	readonly driver?: Partial<DriverOptions<Coins>>;
-	/** For the first server's driver alone. */
+	/** Driver options that apply only to the first server. */
 	readonly firstDriver?: Partial<DriverOptions<Coins>>;
 }
 
-/** Three servers whose presence has settled, and one user's record. */
+/** Three servers that have sent heartbeats for a while, and one user's record. */
 export class Servers {
 	public readonly s1: Game;
 	public readonly s2: Game;
@@ -48,7 +48,7 @@ export class Servers {
 		world.wait(SETTLE_SECONDS);
 	}
 
-	/** A point in the middle of a session at which the wall clocks step, where the setting says so. */
+	/** Makes the wall clocks jump, if the setting has a `step`. Scenarios call it in the middle of a session. */
 	public midSession(): void {
 		const { step } = this.setting;
 		if (step === undefined) return;
@@ -57,7 +57,7 @@ export class Servers {
 		});
 	}
 
-	/** The user with a profile, of whose coins `saved` are stored and `unsaved` more are not. */
+	/** Joins the user, saves `saved` coins, and then adds `unsaved` more. */
 	public settle(
 		host: Game,
 		saved: number,
@@ -70,12 +70,15 @@ export class Servers {
 		return arrival;
 	}
 
-	/** The user has come to this server, has saved `coins` there and is gone again. */
+	/** Joins the user on `host`, saves `coins`, and makes the user leave. */
 	public visit(host: Game, coins: number): void {
 		this.end(host, this.settle(host, coins).player, coins);
 	}
 
-	/** Messages to a server are lost, and so are requests through MemoryStore, until the returned function is called. */
+	/**
+	 * Drops a server's incoming messages and its release requests in MemoryStore, until the returned function is
+	 * called.
+	 */
 	public deafen(host: Game): () => void {
 		const store = topicOf(host.server.jobId);
 		const fault = this.world.faults.add({ service: "Messaging", op: "Deliver", store, effect: "drop" });
@@ -89,22 +92,22 @@ export class Servers {
 		from.run(() => from.server.platform.messaging.PublishAsync(topicOf(to.server.jobId), message));
 	}
 
-	/** How many messages from others have arrived at a server since. */
+	/** Returns how many messages from others have arrived at a server since. */
 	public heard({ server }: Game, since = 0): number {
 		return this.world.trace.count({ service: "Messaging", op: "Deliver", server, outcome: "ok", since });
 	}
 
-	/** Writes that changed the key, by one server or by all. */
+	/** Counts the writes that changed the key, by one server or by all. */
 	public writes(since: number, host?: Game): number {
 		return this.world.trace.durableWrites({ key: KEY, server: host?.server, since });
 	}
 
-	/** How many locks the servers have warned of taking from another. */
+	/** Returns how many locks the servers have warned of taking from another. */
 	public takings(): number {
 		return this.all.reduce((count, host) => count + host.warned("took the lock"), 0);
 	}
 
-	/** The user leaves, and the record ends free and with `coins`. */
+	/** Makes the user leave, and asserts that the record is then unlocked and has `coins`. */
 	public end(host: Game, player: Player, coins: number): void {
 		host.server.leave(player);
 		host.waitUntilFree();
@@ -112,26 +115,26 @@ export class Servers {
 	}
 }
 
-/** Runs `body` with three servers whose presence has settled. */
+/** Runs `body` with three servers that have sent heartbeats for a while. */
 export function withServers(setting: Setting, body: (servers: Servers, world: World) => void): World {
 	return simulate({ profile: setting.profile, seed: setting.seed }, (world) =>
 		body(new Servers(world, setting), world),
 	);
 }
 
-/** Two servers whose presence has settled. */
+/** Starts two servers, and lets them send heartbeats for a while. */
 export function settledPair(world: World): [Game, Game] {
 	const pair: [Game, Game] = [new Game(world).attach(), new Game(world).attach()];
 	world.wait(SETTLE_SECONDS);
 	return pair;
 }
 
-/** The answered beats of a server. */
+/** Returns the heartbeats of a server that got a response. */
 export function beatsOf({ world, name }: Server): Array<TraceCall> {
 	return world.trace.select({ service: "MemoryStore", op: "SetAsync", server: name, outcome: "ok" });
 }
 
-/** Yields until the next beat of a server is answered; returns when it was sent. */
+/** Yields until a server's next heartbeat gets its response, and returns when it was sent. */
 export function awaitBeat(server: Server): number {
 	const before = beatsOf(server).size();
 	server.world.waitUntil(() => beatsOf(server).size() > before, 20);
@@ -139,28 +142,28 @@ export function awaitBeat(server: Server): number {
 	return beats[beats.size() - 1].at;
 }
 
-/** When the last beat of a server was applied, answered or not. */
+/** Returns when a server's last heartbeat was applied, with or without a response. */
 export function lastBeat({ world, name }: Server): number {
 	const beats = world.trace.select({ op: "SetAsync", store: PRESENCE_MAP, server: name });
 	return beats.reduce((last, { appliedAt }) => math.max(last, appliedAt ?? 0), 0);
 }
 
-/** From now on a server cannot write its tails, and so cannot give a lock up through them. */
+/** Makes a server's log writes fail, so that it cannot release a lock through the log. */
 export function withoutTails({ world, server }: Game): FaultHandle {
 	return world.faults.add({ service: "MemoryStore", store: TAILS_NAME, server, effect: "failBefore" });
 }
 
-/** Loses the tails of a server, as if it had never written any. */
+/** Deletes a server's write-ahead log, as if it had never written one. */
 export function loseTails({ world, jobId }: Server): void {
 	world.services.memory.memory.remove(TAILS_NAME, jobId);
 }
 
-/** Loses the presence of all servers at once. */
+/** Deletes the heartbeats of all servers at once. */
 export function loseMap(world: World): void {
 	world.services.memory.memory.flush();
 }
 
-/** From now on a server cannot read the requests that others leave for it in MemoryStore. */
+/** Keeps a server from reading the release requests that others leave for it in MemoryStore. */
 export function withoutRequestBox({ world, server }: Game): FaultHandle {
 	return world.faults.add({
 		service: "MemoryStore",

@@ -5,7 +5,7 @@ export function send(key: string, coins: number): boolean {
 	return ProfileStore.New("PlayerData", { coins: 0 }).MessageAsync(key, { coins });
 }
 
-/** Whether the old game gets a session that asks for no leave. Yields. */
+/** Returns true if the old game can steal the key's session, without asking its holder. Yields. */
 export function steals(key: string): boolean {
 	return ProfileStore.New("PlayerData", { coins: 0 }).StartSessionAsync(key, { Steal: true }) !== undefined;
 }

@@ -7,14 +7,14 @@ import { Arrival, Host, Session } from "../../../scenarios/cases/host";
 import { Coins, Game, GameOptions } from "../game";
 import { boot } from "../host";
 
-/** A game that was written for another library, and what the move from it needs. */
+/** A game that was written for another library, and its version that imports those records. */
 export interface OldGame {
 	readonly name: "ProfileStore" | "Lapis";
 	/** Boots a server of the old game: the library itself, from npm, on the emulated cloud. Yields. */
 	readonly open: (world: World) => Host;
 	/** Boots a server of the new game, which takes the old one's players over. */
 	readonly moveTo: (world: World, options?: GameOptions) => Game;
-	/** Seconds after which the library takes a session for dead. */
+	/** The seconds after which the library treats a session as crashed. */
 	readonly deadAfterSeconds: number;
 }
 
@@ -35,19 +35,19 @@ export function oldGames(): ReadonlyArray<OldGame> {
 	}));
 }
 
-/** The session of a join that must have worked. */
+/** Returns the session of a join, and throws if the join failed. */
 export function sessionOf(arrival: Arrival): Session {
 	if ("cause" in arrival) error(`the old game sent the player off: ${arrival.cause}`, 2);
 	return arrival.session;
 }
 
-/** Why the old game sent the player off. */
+/** Returns the reason why the old game kicked the player. */
 export function causeOf(arrival: Arrival): string {
 	if ("session" in arrival) error("the old game let the player in", 2);
 	return arrival.cause;
 }
 
-/** What is stored of a user, whoever wrote it; a copy. */
+/** Returns a copy of a user's stored value, whichever library wrote it. */
 export function storedOf(lobby: Game, userId: number): StoredRecord {
 	return lobby.record(`Player_${userId}`)!;
 }

@@ -25,7 +25,7 @@ export class Arena extends Game {
 		this.attach();
 	}
 
-	/** The places, as in `8: 5, 7: 3`. */
+	/** Returns the places, as in `8: 5, 7: 3`. */
 	public places(count = 10, weeksAgo?: 0 | 1): string {
 		const top = this.run(() => this.board.top(count, weeksAgo)).unwrap();
 		return top.map(({ userId, value }) => `${userId}: ${value}`).join(", ");
@@ -36,7 +36,7 @@ export class Arena extends Game {
 		this.run(() => this.edit.send(user, coins)).unwrap();
 	}
 
-	/** Lets the user in, who earns so much and leaves. */
+	/** Joins the user, who earns `coins` and leaves. */
 	public visit(user: number, coins: number): void {
 		const { player, profile } = this.join(user);
 		this.set(profile, coins).unwrap();

@@ -10,7 +10,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Game } from "../game";
 
-/** How a transaction takes a lock that it waits for as long as it has to. */
+/** The options of a transaction that waits for its lock without a deadline. */
 export const USUAL: LockOptions = {
 	retry: { attempts: 5, base: 1 },
 	waits: true,
@@ -21,25 +21,25 @@ export const KEY = "Guild_1";
 
 export interface GuildData {
 	readonly bank: number;
-	/** Every donation, in the order of its landing. */
+	/** Every donation, in the order in which it was applied. */
 	readonly log: ReadonlyArray<string>;
 }
 
-/** What a spec does with a shared record: through its profile, or with what is behind that. */
+/** The members that a lockless profile has in common with its shared state, `OpenLockless`. */
 type Shared = Pick<LocklessProfile<GuildData>, "fetch" | "update" | "close">;
 
-/** A server with a driver of shared records. */
+/** A server with a driver for lockless profiles. */
 export class Hall extends Game<GuildData> {
 	public constructor(world: World, options: Partial<DriverOptions<GuildData>> = {}) {
 		super(world, { driver: { name: STORE, defaults: { bank: 0, log: [] }, ...options } });
 	}
 
-	/** One more caller's profile of the record. */
+	/** Opens another lockless profile of the key. */
 	public guild(key = KEY): LocklessHandle<GuildData> {
 		return this.run(() => this.driver.lockless(key)).unwrap() as LocklessHandle<GuildData>;
 	}
 
-	/** What all profiles of the record share on this server. */
+	/** Returns the state that all profiles of the key share on this server. */
 	public open(key = KEY): OpenLockless<GuildData> {
 		return this.guild(key).shared;
 	}
@@ -57,7 +57,7 @@ export class Hall extends Game<GuildData> {
 	}
 }
 
-/** Makes a world with one hall in it and the guild open there, and runs `body`. */
+/** Runs `body` in a new world with one {@link Hall}, on which the guild is open. */
 export function inHall(
 	body: (hall: Hall, guild: OpenLockless<GuildData>, world: World) => void,
 	options?: Partial<DriverOptions<GuildData>>,
@@ -68,17 +68,17 @@ export function inHall(
 	});
 }
 
-/** An update that notes `what` and adds `coins`. */
+/** Returns an update that notes `what` and adds `coins`. */
 export function donation(what: string, coins = 1): (data: GuildData) => GuildData {
 	return (data) => ({ ...data, bank: data.bank + coins, log: [...data.log, what] });
 }
 
-/** The stored record of a key. */
+/** Returns the stored record of a key. */
 export function stored(world: World, key = KEY): StoredRecord | undefined {
 	return world.store(STORE).get<StoredRecord>(key);
 }
 
-/** What was donated according to the store, in order. */
+/** Returns the stored donations, in order. */
 export function logOf(world: World, key = KEY): string {
 	return ((stored(world, key)?.Data as GuildData | undefined)?.log ?? []).join(" ");
 }
@@ -89,12 +89,12 @@ export function put(world: World, change: Partial<StoredRecord>, key = KEY): voi
 	world.store(STORE).set(key, { Data: data, Meta: { Turn: 1, Migrations: [] }, ...change });
 }
 
-/** A transaction's lock of some other server. */
+/** Returns a transaction's lock of some other server. */
 export function foreignTxLock(change: Partial<StoredLock> = {}): StoredLock {
 	return { JobId: "elsewhere", Token: "tx1", Turn: 1, Seq: 0, Time: 0, Tx: true, ...change };
 }
 
-/** A prepared outcome of some other server's transaction x1. */
+/** Returns a prepared outcome of some other server's transaction x1. */
 export function foreignPending(change: Partial<StoredPending> = {}): StoredPending {
 	return { Id: "x1", Data: { bank: 100, log: ["tx"] }, Migrations: [], JobId: "elsewhere", ...change };
 }
@@ -104,12 +104,12 @@ export function mark(world: World, id: string, outcome: string): void {
 	world.store("CKMarkers").set(id, outcome);
 }
 
-/** A fault at the updates of the shared record. */
+/** Adds a fault to the updates of the guild's record. */
 export function breakFlushes(world: World, fault: Omit<Fault, "service" | "op" | "key">, key = KEY): FaultHandle {
 	return world.faults.add({ service: "DataStore", op: "UpdateAsync", key, ...fault });
 }
 
-/** Writes of the record that were applied. */
+/** Counts the applied writes of the guild's record. */
 export function writesOf(world: World, since = 0, key = KEY): number {
 	return world.trace.durableWrites({ store: STORE, key, since });
 }

@@ -7,21 +7,21 @@ import { must } from "../assertions";
 import { KEY, recordOf, STORE, USER } from "../game";
 import { Post } from "./post";
 
-/** Who pays for letters, and with how much at first. */
+/** The user who pays for letters, and that user's initial coins. */
 const PAYER = 9;
 const PAYER_KEY = "Player_9";
 const PURSE = 10;
 
-/** A letter, and what its sender heard of it. */
+/** A sent letter, and the result that its sender got. */
 interface Posted {
 	readonly text: string;
 	readonly by: Post;
 	readonly isPaid: boolean;
-	/** Whether it has to be there, may not be there, or may be either: no answer came, or it says so. */
+	/** Whether the letter must arrive, must not arrive, or may do either because its outcome is unknown. */
 	fate: "there" | "not there" | "either";
 }
 
-/** Letters to one player from two servers, and what has become of them in the end, whatever went wrong. */
+/** Sends letters to one player from two servers, and checks which ones have arrived after any faults. */
 export class Mailroom {
 	public readonly here: Post;
 	public readonly there: Post;
@@ -36,7 +36,7 @@ export class Mailroom {
 		world.store(STORE).set(PAYER_KEY, recordOf(PURSE));
 	}
 
-	/** A server that lives sends the next letter. Yields until that is answered. */
+	/** Sends the next letter from `by`, if that server is running. Yields until the send returns. */
 	public send(by = this.here): void {
 		this.post(by, false, (text) => {
 			const sent = by.letter.send(USER, text);
@@ -44,7 +44,7 @@ export class Mailroom {
 		});
 	}
 
-	/** The payer, who is on that server, pays for the next letter. Yields until that is answered. */
+	/** Sends the next letter in a transaction of the payer, who is on the server `by`. Yields until that returns. */
 	public pay(by = this.here): void {
 		this.post(by, true, (text) => {
 			const payer = by.driver.get(PAYER);
@@ -57,12 +57,12 @@ export class Mailroom {
 		});
 	}
 
-	/** The payer, or the player, comes to a server that lives. Yields until the load has ended. */
+	/** Joins a user on `to`, if that server is running. Yields until the load has ended. */
 	public join(to: Post, user = USER): void {
 		if (to.server.alive) this.within(to, () => to.driver.waitForProfile(to.server.join(user)));
 	}
 
-	/** Saves all profiles of a server that lives. Yields until that is answered. */
+	/** Saves all profiles of `at`, if that server is running. Yields until the saves return. */
 	public save(at: Post): void {
 		this.within(at, () => at.driver.saveAll());
 	}
@@ -74,13 +74,16 @@ export class Mailroom {
 		}
 	}
 
-	/** The player comes to a fresh server, where every letter is that has to be, once and in order, and stays so. */
+	/**
+	 * Joins the player on a new server, and asserts that each confirmed letter has arrived once and in order, and
+	 * stays.
+	 */
 	public judge(seconds: number): void {
 		const { fresh, world, posted } = this;
 		this.leave();
 		const { profile } = fresh.joinUntilIn();
 		const payer = fresh.joinUntilIn(PAYER).profile;
-		// A payment whose server is gone is seen to by whoever meets it.
+		// A payment whose server has crashed is resolved by the next server that finds it.
 		for (let waited = 0; waited < 100; waited++) {
 			fresh.save(profile).unwrap();
 			if (fresh.waiting() === 0) break;
@@ -126,7 +129,7 @@ export class Mailroom {
 	}
 }
 
-/** Something that happens with letters. */
+/** A scripted sequence of sends, joins and leaves. */
 export interface Course {
 	readonly title: string;
 	readonly run: (room: Mailroom) => void;
@@ -224,7 +227,7 @@ function play({ run }: Course, fault: Omit<Fault, "service">): number {
 	let writes = 0;
 	simulate({}, (world) => {
 		const room = new Mailroom(world);
-		// New servers open their spills.
+		// New servers first create their spill logs.
 		world.wait(1);
 		const handle = world.faults.add({
 			service: "DataStore",

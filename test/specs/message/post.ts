@@ -37,18 +37,18 @@ export class Post extends Game<Mail> {
 		return this.run(() => this.letter.send(to, text, options));
 	}
 
-	/** How many messages wait in a record. */
+	/** Returns how many messages wait in a record. */
 	public waiting(key = KEY): number {
 		return this.record(key)?.Meta.Inbox?.size() ?? 0;
 	}
 
-	/** The letters that are stored. */
+	/** Returns the stored letters. */
 	public letters(key = KEY): string {
 		return ((this.record(key)?.Data as Mail | undefined)?.letters ?? []).join(" ");
 	}
 }
 
-/** Plays with several servers that know the same messages. */
+/** Runs `body` with several servers that define the same messages. */
 export function withPosts(options: WorldOptions, body: (posts: ReadonlyArray<Post>, world: World) => void): World {
 	return simulate(options, (world) => body([new Post(world), new Post(world)], world));
 }

@@ -9,10 +9,10 @@ import { Coins, Game, GameOptions, KEY, SETTLE_SECONDS, Started, USER } from "..
 /** The product that gives {@link PACK} coins. */
 export const PRODUCT = 501;
 export const PACK = 100;
-/** What the player has before anything is bought. */
+/** The player's coins before any purchase. */
 export const START = 5;
 
-/** What Roblox hears. */
+/** The decision that the receipt callback returns to Roblox. */
 export type Answer = "granted" | "not yet";
 
 /** The usual shop: a pack of coins. */
@@ -39,21 +39,21 @@ export class Shop extends Game {
 		this.callback = receipts(this.driver, handlers);
 	}
 
-	/** Roblox calls the callback; does not wait for the answer. */
+	/** Calls the receipt callback as Roblox does, without waiting for its decision. */
 	public ask(receipt = receiptOf()): Started<Answer> {
 		return this.start(() =>
 			this.callback(receipt) === Enum.ProductPurchaseDecision.PurchaseGranted ? "granted" : "not yet",
 		);
 	}
 
-	/** The same, and yields until it is answered. */
+	/** Like {@link ask}, but yields for the decision. */
 	public answer(receipt?: ReceiptInfo): Answer {
 		const asked = this.ask(receipt);
 		this.world.waitUntil(() => asked.answer !== undefined, 400);
 		return asked.answer!;
 	}
 
-	/** As Roblox does it: asks again every 5 s until it is granted. Yields. */
+	/** Calls the receipt callback every 5 s until it grants the purchase. Yields. */
 	public askUntilGranted(receipt?: ReceiptInfo, seconds = 600): void {
 		const deadline = this.world.now() + seconds;
 		while (this.answer(receipt) !== "granted") {
@@ -62,12 +62,12 @@ export class Shop extends Game {
 		}
 	}
 
-	/** Hits calls about the buyer's record. */
+	/** Adds a fault to the calls for the buyer's record. */
 	public override fault(fault: Omit<Fault, "service">): FaultHandle {
 		return super.fault({ key: KEY, ...fault });
 	}
 
-	/** The buyer is here, however long the join waits, with {@link START} coins stored. Yields. */
+	/** Joins the buyer, however long that takes, and saves them with {@link START} coins. Yields. */
 	public open(): Buyer {
 		const buyer = this.joinUntilIn();
 		this.set(buyer.profile, START).unwrap();
@@ -81,7 +81,7 @@ export interface Buyer {
 	readonly profile: Profile<Coins>;
 }
 
-/** Makes a world with a shop in it whose buyer is there, and runs `body`. */
+/** Runs `body` in a new world with a shop whose buyer has joined. */
 export function openShop(
 	body: (shop: Shop, world: World, buyer: Buyer) => void,
 	handlers?: ReceiptHandlers<Coins>,

@@ -7,12 +7,12 @@ function body({ part }: SessionWrite) {
 	return part !== undefined ? saving(part) : lockOnly;
 }
 
-/** A save of a session, or a renewal of its lock. */
+/** Applies a session's save or lock renewal to `value`. */
 export function save(value: unknown, request: SessionWrite): WriteDecision {
 	return writeUnderLock(value, { time: 1000, ...request }, body(request));
 }
 
-/** A release of a session, with its data or of the lock alone. */
+/** Applies a session's release to `value`, with or without its data. */
 export function release(value: unknown, request: SessionWrite): WriteDecision {
 	return writeUnderLock(value, { time: 1000, ...request, releases: true }, body(request));
 }

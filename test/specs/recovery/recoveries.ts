@@ -9,13 +9,15 @@ export interface RecoveryWrite {
 	readonly title: string;
 }
 
-/** A trade whose server died after one of its six writes, and what a server then writes that lets both in. */
+/**
+ * A trade whose server crashed after one of its six writes, and the writes of the server that then loads both players.
+ */
 export interface Cut {
 	readonly title: string;
 	readonly outcome: Outcome;
-	/** Leaves the trade as it stands then, its server dead. Yields. */
+	/** Runs the trade up to that write, and crashes its server. Yields. */
 	readonly make: (traders: Traders) => void;
-	/** The durable writes of a server that lets A in, then B: all of them, in order. */
+	/** All DataStore writes of a server that loads A and then B, in order. */
 	readonly writes: ReadonlyArray<RecoveryWrite>;
 }
 
@@ -27,7 +29,9 @@ const noteOf = (side: Side): RecoveryWrite => ({ at: JOURNAL, title: `${side}'s 
 const fenceOf = (side: Side): RecoveryWrite => ({ at: side, title: `the fence of ${side}` });
 const lockOf = (side: Side): RecoveryWrite => ({ at: side, title: `${side}'s lock` });
 
-/** A recovery that finds the other one without pointer, from the settle to the removal. */
+/**
+ * Returns the writes of a recovery that finds no pointer in the other record, from settling to the journal's removal.
+ */
 const alone = (side: Side): ReadonlyArray<RecoveryWrite> => [
 	settleOf(side),
 	noteOf(side),
@@ -36,7 +40,7 @@ const alone = (side: Side): ReadonlyArray<RecoveryWrite> => [
 	removal,
 ];
 
-/** Two recoveries, each with the lock that it is for. */
+/** The writes that recover and lock both records. */
 const BOTH: ReadonlyArray<RecoveryWrite> = [
 	settleOf("A"),
 	noteOf("A"),
@@ -47,14 +51,14 @@ const BOTH: ReadonlyArray<RecoveryWrite> = [
 	lockOf("B"),
 ];
 
-/** The trade's server dies after its `nth` durable write. */
+/** Crashes the trade's server after its `nth` DataStore write. */
 function dieAfter(traders: Traders, nth: number): void {
 	traders.fault({ durableOnly: true, nth, effect: "crashAfter" });
 	traders.start();
 	traders.world.waitUntil(() => !traders.host.server.alive, 60);
 }
 
-/** The same after a participant's `nth` write, and its sibling's never arrives. */
+/** Crashes the trade's server after one participant's `nth` write. The other participant's write never arrives. */
 function dieBetween(traders: Traders, side: Side, nth: number): void {
 	traders.fault({ key: KEYS[sibling(side)], durableOnly: true, nth, effect: "hang" });
 	traders.fault({ key: KEYS[side], durableOnly: true, nth, effect: "crashAfter" });
@@ -64,7 +68,7 @@ function dieBetween(traders: Traders, side: Side, nth: number): void {
 
 const LOCKS = [lockOf("A"), lockOf("B")];
 
-/** Every interruption point, A let in first; with B first, it is the mirror image of one of these. */
+/** Every point at which a trade can be interrupted, with A loaded first. The cases with B first are symmetric. */
 export const CUTS: ReadonlyArray<Cut> = [
 	{
 		title: "after write 1, the journal",
@@ -116,7 +120,7 @@ export const CUTS: ReadonlyArray<Cut> = [
 	},
 ];
 
-/** Which call of the recovering server its `index`th write is, as a fault names it. */
+/** Returns the filter with which a fault matches the recovering server's write number `index`. */
 export function placeOf(traders: Traders, { writes }: Cut, index: number): PlaceOfWrite {
 	const { at } = writes[index];
 	if (at === "removal") return { op: "RemoveAsync" };
@@ -130,7 +134,7 @@ export interface PlaceOfWrite {
 	readonly nth?: number;
 }
 
-/** The durable writes of a server since, as {@link Cut.writes} has them. */
+/** Returns a server's DataStore writes in the form of {@link Cut.writes}. */
 export function writtenAt(
 	traders: Traders,
 	{ server }: TradeServer,
@@ -148,16 +152,16 @@ export function writtenAt(
 function placeIn({ op, key }: TraceCall): RecoveryWrite["at"] | undefined {
 	if (op === "RemoveAsync") return "removal";
 	for (const side of SIDES) if (key === KEYS[side]) return side;
-	// The store's time is asked with a write of its own.
+	// Baton reads the store's time with a separate write.
 	return key !== undefined && key.find("CKTxn_", 1, true)[0] === 1 ? JOURNAL : undefined;
 }
 
-/** No record points at the journal: nobody needs it, and after a crash nobody removes it. */
+/** Returns true if no record points to the journal, so that no server needs it or removes it after a crash. */
 export function isUnreferenced(traders: Traders): boolean {
 	return !traders.points("A") && !traders.points("B");
 }
 
-/** Lets A in, then B, beside the spec; what they were shown, once both are in. Does not yield. */
+/** Joins A and then B in another thread. The result has the data that they loaded. Does not yield. */
 export function letIn(traders: Traders, market: TradeServer): () => Outcome | undefined {
 	let seen: Outcome | undefined;
 	market.server.spawn(() => {
@@ -168,7 +172,7 @@ export function letIn(traders: Traders, market: TradeServer): () => Outcome | un
 	return () => seen;
 }
 
-/** A trade cut as `cut` says, a server that recovers, and two more. */
+/** Runs a spec with a trade that was interrupted at `cut`, a server that recovers it, and two more servers. */
 export function withCut(
 	cut: Cut,
 	body: (traders: Traders, recoverer: TradeServer, others: ReadonlyArray<TradeServer>) => void,

@@ -16,31 +16,34 @@ export const RELEASES = [
 ] as const;
 export type Release = (typeof RELEASES)[number];
 
-/** Those that have tails, messages and leaderboards. */
+/** The releases that have the write-ahead log, messages and leaderboards. */
 export const LATER_RELEASES = RELEASES.filter((release) => release !== "0c1bb75");
 
-/** Those that have shared records, the spill and edits during a commit. */
+/** The releases that have shared records, the spill log and edits during a commit. */
 export const RECENT_RELEASES = LATER_RELEASES.filter((release) => release !== "70559e7");
 
-/** Those that have escrows, stocks, kept messages and the roster. */
+/** The releases that have escrows, stocks, kept messages and the roster. */
 export const ESCROW_RELEASES = RECENT_RELEASES.filter((release) => release !== "47c3ce2");
 
-/** Those that store redo records, retried journals and Roblox values. */
+/** The releases that store redo records, retried journals and Roblox values. */
 export const REDO_RELEASES: ReadonlyArray<Release> = ESCROW_RELEASES.filter((release) => release !== "2e3cb52");
 
-/** Those that store `UDim`s, and whose logs and release requests fail over to another service. */
+/** The releases that store `UDim`s, and whose logs and release requests fail over to another service. */
 export const FAILOVER_RELEASES = REDO_RELEASES.filter((release) => release !== "7bb660d2");
 
 interface Runtime {
 	readonly import: (context: Instance, module: Instance, ...path: Array<string>) => unknown;
 }
 
-/** The real package of a release. It is typed as today's: what was added since is undefined. */
+/** Returns the real package of a release. It is typed as today's: what was added since is undefined. */
 export function released(release: Release): typeof Baton {
 	return releasedModule(release) as typeof Baton;
 }
 
-/** A module of a release, by its path below `src`. Call it inside an `it`, so that only that spec needs the release. */
+/**
+ * Returns a module of a release, by its path below `src`. Call it inside an `it`, so that only that spec needs the
+ * release.
+ */
 export function releasedModule(release: Release, ...path: Array<string>): unknown {
 	const include = ReplicatedStorage.FindFirstChild("include")!;
 	const build = include.FindFirstChild("earlier")?.FindFirstChild(release);

@@ -7,7 +7,7 @@ import { LATER_RELEASES, Release, released } from "./builds";
 
 export type Build = Release | "today";
 
-/** Each release that has tails and messages with today's build, in both orders. */
+/** Pairs today's build with each release that has the write-ahead log and messages, in both orders. */
 export const BOTH_WAYS: ReadonlyArray<readonly [Build, Build]> = [
 	...LATER_RELEASES.map((release) => [release, "today"] as const),
 	...LATER_RELEASES.map((release) => ["today", release] as const),
@@ -28,7 +28,7 @@ export function plus(data: Inventory, coins: number): Inventory {
 /** One game, on a server of any build. */
 export class MixedGame extends Game<Inventory> {
 	public readonly baton: typeof today;
-	/** 0c1bb75 has no messages. */
+	/** A message that gives coins. It is undefined on 0c1bb75, which has no messages. */
 	public readonly gift?: today.Message<number>;
 
 	public constructor(world: World, build: Build, driver?: Partial<today.DriverOptions<Inventory>>) {
@@ -56,7 +56,7 @@ export class MixedGame extends Game<Inventory> {
 	}
 }
 
-/** Runs `body` with an attached server of each build, whose presence has settled. */
+/** Runs `body` with an attached server of each build, once they have sent heartbeats for a while. */
 export function withBuilds(
 	builds: readonly [Build, Build],
 	body: (first: MixedGame, second: MixedGame, world: World) => void,

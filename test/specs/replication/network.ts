@@ -16,7 +16,7 @@ class Event {
 /** A client's end of the RemoteEvent. */
 export class ClientEnd {
 	public readonly OnClientEvent = new Event();
-	/** All that was sent to it, as JSON. */
+	/** Everything that was sent to this client, as JSON. */
 	public readonly got = new Array<string>();
 	public isLosing = false;
 	/** The user whose Player has not replicated to this client, and so arrives as nil. */
@@ -29,7 +29,7 @@ export class ClientEnd {
 	}
 }
 
-/** Stands for the RemoteEvent between the real server part and real client parts. They share no table. */
+/** A mock RemoteEvent between Baton's real server and client code, which share no table. */
 export class Network<T extends object, V extends object> {
 	public readonly OnServerEvent = new Event();
 	/** How often the server has called the remote. */

@@ -4,7 +4,7 @@ import { coreOf } from "./inside";
 
 export const BUG = "[internal_error]";
 
-/** After `good` more writes, those of this user's session would put two commits on the record. */
+/** Makes this user's session try to store two commits in its record, after `good` more writes. */
 export function plantBug(shop: PetShop, user: number, good = 0): void {
 	shop.world.expectThreadErrors.push(BUG);
 	const body = (record: StoredRecord) => ({

@@ -2,7 +2,7 @@ import { OpenProfile } from "../../../src/session/openProfile";
 import { Profile } from "../../../src/session/profile";
 import { SessionCore } from "../../../src/session/sessionCore";
 
-/** The session behind a game's profile, with all of its parts. */
+/** Returns the session behind a game's profile, with all of its parts. */
 export function coreOf<T extends object>(profile: Profile<T>): SessionCore<T> {
 	return (profile as OpenProfile<T>)["session"] as SessionCore<T>;
 }

@@ -32,7 +32,7 @@ export function watchOrder(lobby: Game): { readonly problems: ReadonlyArray<stri
 	return { problems };
 }
 
-/** Throws when a watch has seen something. */
+/** Throws if {@link watchOrder} has found a problem. */
 export function expectOrder({ problems }: { readonly problems: ReadonlyArray<string> }): void {
 	if (!problems.isEmpty()) error(problems.join("; "), 2);
 }

@@ -38,7 +38,7 @@ export class Scene {
 		});
 	}
 
-	/** The same, and leaves. */
+	/** Like {@link play}, but then ends the session. */
 	public visit(member: Member, entry: string): void {
 		member.server.run(this.play(member, entry).leave);
 		this.world.waitUntil(() => this.record().MetaData.ActiveSession === undefined);

@@ -34,7 +34,7 @@ export function sameAs(found: unknown, wanted: unknown, what: string): void {
 	same(canonical(found), canonical(wanted), what);
 }
 
-/** A session that writes `fields` into the data. Both return what the load has found. */
+/** The ways to write `fields` into the data in a new session. Each returns the data that its load found. */
 export const WRITERS = {
 	"drop-in": (world: World, fields: Data, release?: Release) => {
 		const { server, start } = dropIn(world, release);

@@ -12,7 +12,7 @@ export const KEY = "Player_1";
 export const OTHER = "Player_2";
 export const JOURNAL = "CKTxn_guid";
 
-/** A world in which records are written by hand, as servers would write them or never may, and what the search says. */
+/** A world in which a spec writes valid or invalid records directly, to see what the random search's checks report. */
 export class Desk {
 	public readonly oracle: Oracle;
 	public readonly s1: Server;
@@ -25,12 +25,12 @@ export class Desk {
 		for (const server of [this.s1, this.s2]) this.oracle.addServer(server, true);
 	}
 
-	/** A lock of a server; the first one of its session by itself. */
+	/** Returns a server's lock, by default as its session first writes it. */
 	public lock(token: string, fields: Partial<StoredLock> = {}, { jobId }: Server = this.s1): StoredLock {
 		return { JobId: jobId, Token: token, Turn: 1, Seq: 0, Time: 0, ...fields };
 	}
 
-	/** A record under a lock, or under none. */
+	/** Returns a record under a lock, or under none. */
 	public record(lock?: StoredLock, data: Partial<Holdings> = {}, meta: Partial<StoredMeta> = {}): StoredRecord {
 		return {
 			Data: { ...NEW_WALLET, ...data },
@@ -43,7 +43,7 @@ export class Desk {
 		this.world.store(WALLETS).set(key, value, { writer: writer.name });
 	}
 
-	/** The journal of a trade of both records, in which each gets `operations`. */
+	/** Returns the journal of a trade of both records, in which each gets `operations`. */
 	public journal(state: JournalState, operations: ReadonlyArray<number> = []): void {
 		const entry = { Data: { ...NEW_WALLET, operations }, Seen: ["id"] };
 		const value: Journal = {
@@ -64,13 +64,13 @@ export class Desk {
 		else markers.set(id, outcome, { writer: this.s1.name });
 	}
 
-	/** One more deposit of a session on the record. Its number. */
+	/** Adds a session's deposit to the record, and returns its number. */
 	public deposit(session: number, fields: { readonly coins?: number; readonly hasItem?: boolean } = {}): number {
 		const { coins = 0, hasItem = false } = fields;
 		return this.oracle.deposit({ coins, hasItem, key: KEY, server: this.s1, session, isQueued: false });
 	}
 
-	/** What was broken since it was asked last. */
+	/** Returns the violations that were reported since the last call. */
 	public said(): string {
 		const { violations } = this.oracle;
 		const texts = violations.map(({ text }) => text);
@@ -79,7 +79,7 @@ export class Desk {
 	}
 }
 
-/** Plays `good`, which breaks nothing, and then `bad`; the rule that breaks has to say `text`. */
+/** Asserts that `good` violates no rule, and that `bad` then causes a report that contains `text`. */
 export function breaks(text: string, good: (desk: Desk) => void, bad: (desk: Desk) => void): void {
 	simulate({ seed: 1 }, (world) => {
 		const desk = new Desk(world);

@@ -8,7 +8,9 @@ const RICH = 1_000_000;
 /** How many seeds of each file `npm test` plays. Of more than three, it would select only the middle one. */
 const SHORT = 3;
 
-/** The specs of one file's part of the fixed seeds: games that nobody chose, in which every invariant I1 to I16 holds. */
+/**
+ * Returns the specs for one file's share of the fixed seeds. Each asserts the invariants I1 to I16 in a random game.
+ */
 export function games(file: number): () => void {
 	return () => {
 		describe("games with random faults", () => {

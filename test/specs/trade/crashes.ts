@@ -3,7 +3,9 @@ import { Follow, KEYS, Outcome, Setting, settle, Side, SIDES, Traders, TradeServ
 import { isUnreferenced } from "../recovery/recoveries";
 import { TradeWrite } from "./writes";
 
-/** Both are loaded; the records agree, the answer was true, and nothing is left that a record pointed at. */
+/**
+ * Loads both traders. Asserts that their records agree, the trade's result was true, and no referenced journal is left.
+ */
 function finish(
 	traders: Traders,
 	fresh: ReadonlyArray<TradeServer>,
@@ -17,7 +19,7 @@ function finish(
 	traders.checkAnswer(traders.audit(expected, mayLeaveJournal));
 }
 
-/** The trade's server dies right before or after the write. */
+/** Crashes the trade's server right before or after a write. */
 export function crash(
 	{ where }: TradeWrite,
 	effect: "crashBefore" | "crashAfter",
@@ -30,13 +32,13 @@ export function crash(
 		traders.start();
 		world.waitUntil(() => !traders.host.server.alive, 60);
 		must(traders.answer === undefined, "the trade has answered");
-		// A write of the sibling that was at the store lands, long before anyone looks.
+		// Let the other participant's write in flight be applied before any server reads.
 		world.wait(0.5);
 		finish(traders, fresh, follow, expected, isUnreferenced(traders));
 	}, setting);
 }
 
-/** The write lands, its answer is lost, and the trade goes on. */
+/** Loses the response to an applied write, and lets the trade continue. */
 export function loseAnswer({ where }: TradeWrite, follow: Follow, setting?: Setting): void {
 	withTraders((traders, fresh) => {
 		const lost = traders.fault({ ...where, durableOnly: true, count: 1, effect: "loseAnswer" });
@@ -49,11 +51,11 @@ export function loseAnswer({ where }: TradeWrite, follow: Follow, setting?: Sett
 	}, setting);
 }
 
-/** How a write that was at the store when its server died went on. */
+/** The possible outcomes of a write that was in flight when its server crashed. */
 export const FATES = ["landed", "lost", "lands 1 s later", "lands 12 s later"] as const;
 export type Fate = (typeof FATES)[number];
 
-/** Named by participant: its write and its sibling's are both at the store when the server dies. */
+/** Crashes the server while the `nth` writes of both participants are in flight. `fates` has the outcome of each. */
 export function together(nth: number, fates: Readonly<Record<Side, Fate>>, follow: Follow, setting?: Setting): void {
 	withTraders((traders, fresh, world) => {
 		const faults = SIDES.map((side) => {
@@ -73,7 +75,7 @@ export function together(nth: number, fates: Readonly<Record<Side, Fate>>, follo
 	}, setting);
 }
 
-/** The server lives, and a write finds no answer within its bound: whether it landed or not. */
+/** Makes a write time out, applied or not, while the server keeps running. */
 export function outage(
 	step: TradeWrite,
 	effect: "failBefore" | "loseAnswer" | "landLate",
@@ -81,7 +83,7 @@ export function outage(
 	setting?: Setting,
 ): void {
 	withTraders((traders, fresh, world) => {
-		// The first durable write as the step says, and every try after it.
+		// The fault affects the step's first DataStore write, and every retry.
 		const seconds = 50;
 		const first = traders.fault({ ...step.where, durableOnly: true, effect, seconds });
 		traders.start();

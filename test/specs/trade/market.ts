@@ -11,10 +11,10 @@ import { must } from "../assertions";
 import { Coins, Game, SETTLE_SECONDS, Started, STORE } from "../game";
 
 export const [KEY_A, KEY_B] = ["Player_1", "Player_2"];
-/** What A pays B. */
+/** The coins that player A pays player B. */
 export const PRICE = 10;
 
-/** A payment of {@link PRICE} from the first to the second. */
+/** A trade function that moves {@link PRICE} coins from the first player to the second. */
 export const payment = (mine: Coins, yours: Coins): TradeChange<Coins> => [
 	{ coins: mine.coins - PRICE },
 	{ coins: yours.coins + PRICE },
@@ -50,27 +50,27 @@ export class Market extends Game {
 		this.since = world.now();
 	}
 
-	/** A trade from A to B; yields until it ends. */
+	/** Runs a trade from A to B, and yields until it ends. */
 	public pay(options?: TradeOptions, mutate = payment): Result<TransactionOutcome> {
 		return this.run(() => trade(this.a, this.b, mutate, options));
 	}
 
-	/** The same beside the spec. */
+	/** Like {@link pay}, but in another thread. */
 	public begin(options?: TradeOptions): Running {
 		return this.start(() => trade(this.a, this.b, payment, options));
 	}
 
-	/** Hits the server's nth durable write from now on. */
+	/** Adds a fault to the server's `nth` DataStore write from now. */
 	public atWrite(nth: number, effect: Fault["effect"]): FaultHandle {
 		return this.fault({ durableOnly: true, op: "UpdateAsync", nth, count: 1, effect });
 	}
 
-	/** Both stored amounts, as in `90/110`. */
+	/** Returns both players' stored coins, as in `90/110`. */
 	public stored(): string {
 		return `${this.coins(KEY_A)}/${this.coins(KEY_B)}`;
 	}
 
-	/** Both amounts in memory. */
+	/** Returns both players' coins in memory. */
 	public live(): string {
 		return `${this.a.data.coins}/${this.b.data.coins}`;
 	}
@@ -81,7 +81,7 @@ export function open(body: (market: Market, world: World) => void): World {
 	return simulate({}, (world) => body(new Market(world), world));
 }
 
-/** The keys of stored journals. */
+/** Returns the keys of stored journals. */
 export function journalKeys(world: World): ReadonlyArray<string> {
 	return world
 		.store(STORE)
@@ -89,14 +89,14 @@ export function journalKeys(world: World): ReadonlyArray<string> {
 		.filter((key) => key.find("CKTxn_", 1, true)[0] === 1);
 }
 
-/** The one stored journal; throws where there is another number of them. */
+/** Returns the one stored journal; throws where there is another number of them. */
 export function theJournal(world: World): Journal {
 	const keys = journalKeys(world);
 	must(keys.size() === 1, `${keys.size()} journals are stored, not one`);
 	return world.store(STORE).get(keys[0]) as Journal;
 }
 
-/** Lets both in on a fresh server, one after the other; both amounts. */
+/** Joins both players on a new server, one after the other, and returns their coins. */
 export function reload(world: World, order: ReadonlyArray<number> = [1, 2]): string {
 	const fresh = new Game(world).attach();
 	const coins = new Map<number, number>();

@@ -48,12 +48,12 @@ export class TradeServer extends Game<Goods> {
 		this.attach();
 	}
 
-	/** Lets the user in, for as long as a lock protects a record. */
+	/** Joins a trader, and retries for as long as a lock can last. */
 	public joined(side: Side): Profile<Goods> {
 		return this.joinUntilIn(USERS[side]).profile;
 	}
 
-	/** Everyone leaves. */
+	/** Makes all players leave. */
 	public empty(): void {
 		for (const player of this.server.players()) this.server.leave(player);
 	}
@@ -63,7 +63,7 @@ export class TradeServer extends Game<Goods> {
 export class Traders {
 	public readonly host: TradeServer;
 	public readonly profiles: Record<Side, Profile<Goods>>;
-	/** What the trade answered. */
+	/** The trade's result, once it has returned. */
 	public answer?: Result<TransactionOutcome>;
 
 	public constructor(
@@ -89,7 +89,7 @@ export class Traders {
 		});
 	}
 
-	/** Yields until the trade has answered. */
+	/** Yields until the trade has returned. */
 	public answered(seconds = 200): Result<TransactionOutcome> {
 		this.world.waitUntil(() => this.answer !== undefined, seconds);
 		return this.answer!;
@@ -107,7 +107,7 @@ export class Traders {
 		return journalKeys(this.world);
 	}
 
-	/** The only journal, if there is one. */
+	/** Returns the only journal, if there is one. */
 	public journal(): Journal | undefined {
 		return this.journalKeys().isEmpty() ? undefined : theJournal(this.world);
 	}
@@ -127,8 +127,9 @@ export class Traders {
 	}
 
 	/**
-	 * After one touch of each key: both records hold the same outcome, each item is on one side, no pointer is left and the
-	 * id is noted where the trade is committed. A journal may remain only where `mayLeaveJournal`, tagged with both owners.
+	 * Call this once each key has been loaded. Asserts that both records have the same outcome, each item has one
+	 * owner, no pointer is left, and a committed trade's id is stored. A journal may remain only with
+	 * `mayLeaveJournal`, and must be tagged with both owners.
 	 */
 	public audit(expected: Outcome | undefined, mayLeaveJournal = false): Outcome {
 		const [a, b] = SIDES.map((side) => this.record(side));
@@ -155,7 +156,7 @@ export class Traders {
 		return outcome;
 	}
 
-	/** Whether what the trade answered is true of what is stored. */
+	/** Asserts that the trade's result agrees with the stored outcome. */
 	public checkAnswer(outcome: Outcome): void {
 		const { answer } = this;
 		if (answer === undefined) return;
@@ -165,7 +166,7 @@ export class Traders {
 		}
 	}
 
-	/** The data that a load gives are those of the outcome that is stored in the end, from the first load on. */
+	/** Asserts that a loaded profile has the data of the trade's final outcome. */
 	public check(profile: Profile<Goods>, side: Side): Outcome {
 		return this.outcome(profile.data, side);
 	}
@@ -173,10 +174,10 @@ export class Traders {
 
 export type Outcome = "committed" | "aborted";
 
-/** How both are loaded after an interruption. */
+/** A way to load both traders after an interruption. */
 export interface Follow {
 	readonly title: string;
-	/** Whether it needs the traders' server to live. */
+	/** True if this way needs the traders' server to be running. */
 	readonly needsHost?: boolean;
 	readonly run: (traders: Traders, fresh: ReadonlyArray<TradeServer>) => void;
 }
@@ -186,7 +187,7 @@ function touch(traders: Traders, market: TradeServer, sides: ReadonlyArray<Side>
 	must(seen[0] === seen[1], `${sides[0]} was loaded as ${seen[0]}, ${sides[1]} as ${seen[1]}`);
 }
 
-/** Each loaded first, on a fresh server, by two at once, and on the same one. */
+/** The ways to load the traders: either one first on a new server, on two servers at once, and on the same server. */
 export const FOLLOWS: ReadonlyArray<Follow> = [
 	{ title: "A then B on a fresh server", run: (traders, [fresh]) => touch(traders, fresh, ["A", "B"]) },
 	{ title: "B then A on a fresh server", run: (traders, [fresh]) => touch(traders, fresh, ["B", "A"]) },
@@ -226,15 +227,15 @@ export const FOLLOWS: ReadonlyArray<Follow> = [
 	},
 ];
 
-/** What a spec of traders runs in. */
+/** The options of {@link withTraders}. */
 export interface Setting extends WorldOptions {
-	/** Servers beside the traders'. Default 2. */
+	/** The number of servers besides the traders'. Default: 2. */
 	readonly servers?: number;
 	/** Seconds by which the wall clock of the traders' server is ahead; the others' are as much behind. */
 	readonly skew?: number;
 }
 
-/** Two traders, and two fresh servers; `body` interrupts the trade, then `follow` loads both. */
+/** Runs `body` with two traders on one server, and new servers that can load them after an interruption. */
 export function withTraders(
 	body: (traders: Traders, fresh: ReadonlyArray<TradeServer>, world: World) => void,
 	setting: Setting = {},
@@ -249,7 +250,7 @@ export function withTraders(
 	});
 }
 
-/** Everyone leaves, and late writes have time to land. Yields. */
+/** Makes all players leave, and waits until delayed writes are applied. Yields. */
 export function settle({ host, world }: Traders, fresh: ReadonlyArray<TradeServer>, seconds = 5): void {
 	for (const market of [host, ...fresh]) if (market.server.alive) market.empty();
 	world.wait(seconds);

@@ -1,12 +1,12 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { KEYS, Outcome } from "./traders";
 
-/** One of the six writes, or the removal. */
+/** One of a trade's six writes, or the removal of its journal. */
 export interface TradeWrite {
 	readonly title: string;
-	/** Which of the trading server's calls it is, or which of the durable ones. */
+	/** The filter with which a fault matches this write. */
 	readonly where: Pick<Fault, "op" | "key" | "nth">;
-	/** What a crash right before, and right after it comes to. */
+	/** The trade's outcome after a crash right before this write, and right after it. */
 	readonly before: Outcome;
 	readonly after: Outcome;
 }

@@ -1,13 +1,13 @@
 import { must } from "../assertions";
 import { House, Outcome, Parties, Party } from "./parties";
 
-/** Seconds after which everybody may have the transaction decided: `ttlSeconds`, and some. */
+/** The seconds after which any server may abort the transaction: a little more than `ttlSeconds`. */
 const EXPIRY_SECONDS = 70;
 
 /** How the parties are read after an interruption. */
 export interface Follow {
 	readonly title: string;
-	/** Yields; what all readers agree on. */
+	/** Reads the participants, and returns the outcome on which all readers agree. Yields. */
 	readonly run: (parties: Parties, fresh: ReadonlyArray<House>) => Outcome;
 }
 
@@ -15,7 +15,7 @@ function reversed(cast: ReadonlyArray<Party>): ReadonlyArray<Party> {
 	return cast.map((_, index) => cast[cast.size() - 1 - index]);
 }
 
-/** Peeked at, each read by its own kind of reader, and peeked at again: nobody sees another outcome than the others. */
+/** Peeks at each participant, loads or fetches it, and peeks again. Asserts that all reads show the same outcome. */
 function peekAndRead(parties: Parties, house: House, order: ReadonlyArray<Party>): Outcome {
 	const glimpsed = parties.peekAll(house);
 	const seen = order.map((party) => parties.outcomeOf(house.read(party), party));
@@ -27,7 +27,7 @@ function peekAndRead(parties: Parties, house: House, order: ReadonlyArray<Party>
 	return glimpsed;
 }
 
-/** Every reader that a kind allows, in either order, by two servers at once, before and after `ttlSeconds`. */
+/** The ways to read the participants: in either order, from two servers at once, and before and after `ttlSeconds`. */
 export const FOLLOWS: ReadonlyArray<Follow> = [
 	{ title: "a new server reads the records", run: (parties, [one]) => peekAndRead(parties, one, parties.cast) },
 	{
@@ -50,7 +50,7 @@ export const FOLLOWS: ReadonlyArray<Follow> = [
 				house.server.spawn(() => {
 					for (const party of index === 0 ? cast : reversed(cast)) {
 						if (!party.isLockless) {
-							// The other one has it open as long as it likes; each lets go of it again.
+							// The other server may hold the lock, so each server releases the profile after reading it.
 							const profile = house.load(party).unwrap();
 							seen.push(parties.outcomeOf(profile.data, party));
 							profile.release();

@@ -56,14 +56,17 @@ export const CASTS: ReadonlyArray<Cast> = [
 	],
 ];
 
-/** The casts by themselves. */
+/** The participants of each of {@link CASTS}, without its name. */
 export const [TWO_LOCKED, MIXED, TWO_LOCKLESS, FIVE] = CASTS.map(([, parties]) => parties);
 
 export type Outcome = "committed" | "aborted";
 
 const START = 100;
 
-/** What a party has before the transaction, and after: the first pays one coin to each other and hands an item round. */
+/**
+ * Returns a participant's data before or after the transaction, in which the first pays each other one a coin and each
+ * passes an item on.
+ */
 function purseOf(cast: ReadonlyArray<Party>, index: number, outcome: Outcome): Purse {
 	const count = cast.size();
 	if (outcome === "aborted") return { coins: START, items: [cast[index].key] };
@@ -112,14 +115,14 @@ export class House {
 		return this.server.run(() => this.driver(store).lockless(key)).unwrap();
 	}
 
-	/** Flushes a lockless party here, with so many coins more. Yields. */
+	/** Adds `more` coins to a lockless participant, and flushes it. Yields. */
 	public flush(party: Party, more = 0): void {
 		const profile = this.lockless(party);
 		this.server.run(() => profile.update((data) => ({ ...data, coins: data.coins + more }))).unwrap();
 		this.server.run(() => profile.save()).unwrap();
 	}
 
-	/** What a party's own kind of reader finds. Yields. */
+	/** Returns a participant's data, from a load or a fetch. Yields. */
 	public read(party: Party): Purse {
 		if (!party.isLockless) return this.load(party).unwrap().data;
 		const profile = this.lockless(party);
@@ -130,17 +133,17 @@ export class House {
 		return this.server.run(() => this.driver(store).peek(key)).unwrap();
 	}
 
-	/** Every open profile is released, every lockless one flushed and closed. Yields. */
+	/** Releases every open profile, and flushes and closes every lockless one. Yields. */
 	public close(): void {
 		for (const [, { driver }] of this.games) this.server.run(() => driver.close());
 	}
 }
 
-/** A cast on one server, its data stored, and the transaction over it. */
+/** The participants of one transaction on one server, with their data saved. */
 export class Parties {
 	public readonly host: House;
 	public readonly profiles: ReadonlyArray<Profile<Purse> | LocklessProfile<Purse>>;
-	/** What the transaction answered. */
+	/** The transaction's result, once it has returned. */
 	public answer?: Result<TransactionOutcome>;
 	/** Virtual second from which durable writes are numbered. */
 	public readonly since: number;
@@ -163,12 +166,12 @@ export class Parties {
 		this.since = world.now();
 	}
 
-	/** One more server. */
+	/** Starts another server. */
 	public another(): House {
 		return new House(this.world, this.cast);
 	}
 
-	/** Runs the transaction; yields until it has answered. */
+	/** Runs the transaction, and yields until it has returned. */
 	public run(config?: TransactionOptions): Result<TransactionOutcome> {
 		return this.host.server.run(() =>
 			transaction(
@@ -195,12 +198,15 @@ export class Parties {
 		});
 	}
 
-	/** The host's saves and flushes after the answer, each in a thread of its own: it may die in them. */
+	/**
+	 * Starts the saves and flushes that follow the transaction, each in its own thread, since the server may crash in
+	 * them.
+	 */
 	public saveLater(): void {
 		for (const profile of this.profiles) this.host.server.spawn(() => profile.save());
 	}
 
-	/** Yields until the transaction has answered. */
+	/** Yields until the transaction has returned. */
 	public answered(seconds = 300): Result<TransactionOutcome> {
 		this.world.waitUntil(() => this.answer !== undefined, seconds);
 		return this.answer!;
@@ -214,7 +220,7 @@ export class Parties {
 		return this.world.store(MARKER_STORE).keys();
 	}
 
-	/** Which outcome data show; throws where they show neither. */
+	/** Returns the outcome that `data` shows, and throws if it shows neither. */
 	public outcomeOf(data: Purse | undefined, party: Party): Outcome {
 		const index = this.cast.indexOf(party);
 		for (const outcome of ["aborted", "committed"] as const) {
@@ -225,18 +231,20 @@ export class Parties {
 		);
 	}
 
-	/** A fault on the host's calls of a store. */
+	/** Adds a fault to the DataStore calls of the transaction's server. */
 	public fault(fault: Omit<Fault, "service">): FaultHandle {
 		return this.world.faults.add({ service: "DataStore", server: this.host.server, ...fault });
 	}
 
-	/** Every party read by its own kind of reader on `house`, in this order: all must show one outcome. */
+	/** Loads or fetches the participants on `house`, in order, and asserts that all show one outcome. */
 	public readAll(house: House, parties: ReadonlyArray<Party> = this.cast): Outcome {
 		const seen = parties.map((party) => this.outcomeOf(house.read(party), party));
 		return this.agreed(seen, "read");
 	}
 
-	/** The host lets go of everything, and another server reads it; one outcome, nothing left. */
+	/**
+	 * Closes the profiles of the transaction's server, and reads them on `house`. Asserts one outcome and no leftovers.
+	 */
 	public readAllAfterClose(house: House): Outcome {
 		this.host.close();
 		const outcome = this.readAll(house);
@@ -245,7 +253,7 @@ export class Parties {
 		return outcome;
 	}
 
-	/** Every party peeked at. */
+	/** Peeks at every participant. */
 	public peekAll(house: House, parties: ReadonlyArray<Party> = this.cast): Outcome {
 		return this.agreed(
 			parties.map((party) => this.outcomeOf(house.peek(party), party)),
@@ -262,7 +270,10 @@ export class Parties {
 		return seen[0];
 	}
 
-	/** After a healthy write of each key: one outcome, no `Pending`, no transaction's lock; sums and items conserved. */
+	/**
+	 * Call this after a successful write of each key. Asserts one outcome, no `Pending`, no transaction's lock, and
+	 * unchanged totals of coins and items.
+	 */
 	public audit(expected?: Outcome): Outcome {
 		const seen = this.cast.map((party) => {
 			const record = this.record(party);
@@ -275,7 +286,7 @@ export class Parties {
 		return outcome;
 	}
 
-	/** Whether what the transaction answered is true of what is stored. */
+	/** Asserts that the transaction's result agrees with the stored outcome. */
 	public checkAnswer(outcome: Outcome): void {
 		const { answer } = this;
 		if (answer === undefined) return;
@@ -286,7 +297,9 @@ export class Parties {
 	}
 }
 
-/** A cast and two fresh servers; `body` interrupts the transaction and looks at what becomes of it. */
+/**
+ * Runs a spec with a set of participants and two new servers. `body` interrupts the transaction and checks the result.
+ */
 export function withParties(
 	cast: ReadonlyArray<Party>,
 	body: (parties: Parties, fresh: ReadonlyArray<House>, world: World) => void,
@@ -300,7 +313,7 @@ export function withParties(
 	});
 }
 
-/** Another server's transaction has a key for good. */
+/** Locks a key indefinitely for another server's transaction. */
 export function occupy({ world }: Parties, { store, key }: Party): void {
 	const record = world.store(store).get(key) as StoredRecord;
 	const Turn = record.Meta.Turn + 1;

@@ -43,7 +43,10 @@ export class Payers extends MixedGame {
 		return started;
 	}
 
-	/** Yields until the payments since the last call have answered; their answers in the order of their starts. */
+	/**
+	 * Yields until the payments since the last call have returned, and returns their results in the order of their
+	 * starts.
+	 */
 	public answers(): string {
 		const { started } = this;
 		this.started = [];
@@ -51,7 +54,7 @@ export class Payers extends MixedGame {
 		return started.map(({ answer }) => answer!).join(" ");
 	}
 
-	/** The committed coins of each purse, then those of the bank. Yields. */
+	/** Returns the committed coins of each purse, then those of the bank. Yields. */
 	public balances(): string {
 		const keys = [...this.purses.map(({ key }) => key), "Bank"];
 		return keys.map((key) => this.run(() => this.driver.peek(key)).unwrap()?.coins ?? 100).join(" ");
@@ -68,7 +71,7 @@ export function wordOf(result: Result<string>): string {
 	return kind === "aborted" ? `aborted:${cause?.type}` : kind;
 }
 
-/** A server with the users 1 to 3. */
+/** Runs `body` with a server on which the users 1 to 3 play. */
 export function withPayers(body: (host: Payers, world: World) => void): void {
 	simulate({}, (world) => {
 		const host = new Payers(world, [1, 2, 3]);

@@ -6,14 +6,14 @@ import { Outcome, Party } from "./parties";
 export interface Step {
 	readonly title: string;
 	readonly where: Pick<Fault, "op" | "store" | "key" | "nth">;
-	/** What a crash right before, and right after it comes to. */
+	/** The transaction's outcome after a crash right before this step, and right after it. */
 	readonly before: Outcome;
 	readonly after: Outcome;
-	/** Whether it rides on a save after the answer. */
+	/** True if the step is part of a save after the transaction has returned. */
 	readonly isLater?: boolean;
 }
 
-/** Every durable step of a transaction over `cast`, in the protocol's order. */
+/** Returns every durable step of a transaction over `cast`, in the protocol's order. */
 export function stepsOf(cast: ReadonlyArray<Party>): ReadonlyArray<Step> {
 	const steps = new Array<Step>();
 	const add = ({ store, key }: Party, nth: number, what: string, outcome: Outcome, isLater = false) =>

@@ -28,7 +28,7 @@ const defaults = (): Stall => ({ coins: 0, pets: [], sign: "", banner: "" });
 /** A server whose players store text, on a `DataDriver` or on the ProfileStore drop-in. */
 export class Plaza {
 	public readonly server: Server;
-	/** Lets the user in, and tries again after each kick. Yields. */
+	/** Joins the user, and retries after each kick. Yields. */
 	public readonly join: (user: number) => Seat;
 
 	public constructor(world: World, api: Api, release?: Release) {

@@ -12,7 +12,7 @@ export interface Plot {
 	readonly building?: string;
 }
 
-/** So many players that saving all of them costs more than spilling. */
+/** A number of players for which saving all of them costs more than a write of the spill log. */
 export const CROWD = 60;
 
 /** An attached server whose players build. */
@@ -33,13 +33,15 @@ export class Town extends Game<Plot> {
 		this.profiles = comings.map((coming) => coming.wait().profile ?? error(tostring(coming.wait().cause)));
 	}
 
-	/** In one frame, everybody gets so many coins, and a new building of so many bytes; none for 0. */
+	/**
+	 * Gives each player `coins` and a new building of `bytes` bytes, in one frame. With 0 bytes, it adds no building.
+	 */
 	public build(coins: number, bytes = 1100, profiles = this.profiles): void {
 		const building = bytes > 0 ? string.rep(string.char(97 + (coins % 26)), bytes) : undefined;
 		this.run(() => profiles.forEach((profile) => profile.update(() => ({ coins, building })).unwrap()));
 	}
 
-	/** Yields until the next heartbeat's generation has been answered. */
+	/** Yields until the log write after the next heartbeat has returned. */
 	public beat(): void {
 		awaitBeat(this.server);
 		this.world.wait(1.5);
@@ -54,24 +56,24 @@ export class Town extends Game<Plot> {
 		return this.world.store(TAILS_NAME).get<Generation>(this.server.jobId);
 	}
 
-	/** A fault on this server's calls to any spill. */
+	/** Adds a fault to this server's calls for any spill log. */
 	public spillFault(fault: Omit<Fault, "service">): FaultHandle {
 		return this.fault({ store: TAILS_NAME, op: "UpdateAsync", ...fault });
 	}
 
-	/** The different sums of coins that its players have, as in `4 9`. */
+	/** Returns the different sums of coins that its players have, as in `4 9`. */
 	public wealth(): string {
 		return [...new Set(this.profiles.map(({ data }) => data.coins))].sort((a, b) => a < b).join(" ");
 	}
 
-	/** Crashes, and has all players join a new server. */
+	/** Crashes the server, and joins all its players on a new one. */
 	public crashed(driver?: Partial<DriverOptions<Plot>>): Town {
 		this.server.crash();
 		return new Town(this.world, this.profiles.size(), driver);
 	}
 }
 
-/** Runs `body` with a town of so many players, right after one of its generations. */
+/** Runs `body` with a server of `players` players, right after one of its log writes. */
 export function withTown(players: number, body: (town: Town, world: World) => void, options: WorldOptions = {}): void {
 	simulate(options, (world) => {
 		const town = new Town(world, players);
@@ -81,7 +83,7 @@ export function withTown(players: number, body: (town: Town, world: World) => vo
 	});
 }
 
-/** The same with a crowd whose last generation, with 5 coins each, is in the spill. */
+/** Like {@link withTown}, with a crowd whose last log write, with 5 coins each, went to the spill log. */
 export function withSpill(body: (town: Town, world: World) => void, options?: WorldOptions): void {
 	const spilled = (town: Town, world: World) => {
 		town.build(5);

@@ -19,9 +19,9 @@ import { PRODUCT, receiptOf } from "../receipts/shop";
 import { Network } from "../replication/network";
 
 export interface Hero {
-	/** Move by trades and transactions only. */
+	/** Gems move only in trades and transactions. */
 	readonly gems: number;
-	/** Move by two edits in one frame. */
+	/** Coins move in two edits within one frame. */
 	readonly coins: number;
 	readonly packs: number;
 	readonly playedAt: number;
@@ -38,7 +38,7 @@ export interface RealmOptions {
 	readonly actionSeconds: number;
 }
 
-/** What a user has been told, by any server. */
+/** The results that any server has confirmed to a user. */
 interface Account {
 	playedAt: number;
 	savedAt: number;
@@ -132,12 +132,12 @@ export class Realm {
 export class Zone extends Game<Hero> {
 	public readonly vaults: DataDriver<Hero>;
 	public readonly board: Leaderboard;
-	/** Who is here, or has left and is not yet on the way elsewhere. */
+	/** The users who are on this server, or have left and not yet joined another. */
 	public readonly users = new Set<number>();
 	private readonly network: Network<Hero, Hero>;
 	private readonly replicas = new Map<Player, Replica<Hero>>();
 	private readonly process: (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision;
-	/** An edit of these may yield, which would split a gift. */
+	/** The profiles whose edits may yield, which would split a gift. */
 	private readonly reserved = new Set<Profile<Hero>>();
 
 	public constructor(private readonly realm: Realm) {

@@ -11,15 +11,15 @@ interface Entry {
 const KEPT_HEADERS = ["roblox-entry-userids", "roblox-entry-attributes"];
 
 /**
- * A real web server that answers as Open Cloud does when the desk reads and writes entries, for the few tests of the command
- * itself. What else Open Cloud does is emulated in `kit/cloud/http/openCloud.ts`.
+ * A web server on loopback that imitates Open Cloud's entries, for the few tests of the admin CLI itself. The rest of
+ * Open Cloud is emulated in `kit/cloud/http/openCloud.ts`.
  */
 export class EntriesDouble {
-	/** By data store, scope and key, as in `PlayerData/global/Player_7`. */
+	/** The stored entries by DataStore, scope and key, as in `PlayerData/global/Player_7`. */
 	public readonly entries = new Map<string, Entry>();
 	public readonly requests: Array<string> = [];
 	public readonly messages: Array<string> = [];
-	/** Runs before each write is looked at, as another writer would. */
+	/** Runs before each write is handled, so that a test can act as a concurrent writer. */
 	public beforeWrite = (_place: string): void => {};
 	private versions = 0;
 	private readonly server = createServer((request, response) => {
@@ -28,7 +28,7 @@ export class EntriesDouble {
 
 	public constructor(private readonly key: string) {}
 
-	/** Starts it, and answers its address. */
+	/** Starts the server, and returns its URL. */
 	public async start(): Promise<string> {
 		await new Promise<void>((resolve) => this.server.listen(0, "127.0.0.1", resolve));
 		return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
