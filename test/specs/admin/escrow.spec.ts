@@ -100,8 +100,8 @@ function prepare(world: World, outcome: "committed" | "aborted"): void {
 }
 
 export = () => {
-	describe("the desk and escrows", () => {
-		it("shows an open request beside the game's own data and migrations", () => {
+	describe("the admin CLI and escrows", () => {
+		it("a look shows an open request separately from the game's data and migrations", () => {
 			withOpenRequest((office, world) => {
 				const now = world.cloudTime();
 				for (const look of [
@@ -125,7 +125,7 @@ export = () => {
 			["committed", 5],
 			["aborted", 70],
 		] as const) {
-			it(`reads through an unfinished transaction that is ${outcome}`, () => {
+			it(`a look shows the right data and the open request while a transaction that is ${outcome} is unfinished`, () => {
 				withOpenRequest((office, world) => {
 					prepare(world, outcome);
 					const { data, problem, requests, unfinished } = office.ask((desk) => desk.look(USER)).unwrap();
@@ -137,7 +137,7 @@ export = () => {
 			});
 		}
 
-		it("X19: a message leaves the request and its fence, so the player gets both", () => {
+		it("X19: a send keeps the record's open request, so the player gets both the message and the goods", () => {
 			withOpenRequest((office, world) => {
 				office.ask((desk) => desk.send(USER, "grant", 5)).unwrap();
 				must(isProtected(world), "the request is gone");
@@ -147,7 +147,7 @@ export = () => {
 			});
 		});
 
-		it("X19: in a shared record, so do a message for a handler and a reopening", () => {
+		it("X19: a send to a ProfileStore handler and a reopen keep a shared record's open request", () => {
 			withOffice((office, _, world) => {
 				new Teller(world, "ProfileStore").payAndGo();
 				office.ask((desk) => desk.sendToHandler(USER, "prize", 5)).unwrap();
@@ -159,7 +159,7 @@ export = () => {
 			});
 		});
 
-		it("X19: a restore and its undo take the request and the fence of their version [long]", () => {
+		it("X19: a restore and its undo each bring back the open request of their version [long]", () => {
 			withOpenRequest((office, world) => {
 				const moment = endHour(world);
 				new Teller(world).settle();
@@ -200,7 +200,7 @@ export = () => {
 			}, LATE);
 		});
 
-		it("names the request that an erasure drops, before and after", () => {
+		it("an erasure and its preview list the open request that is dropped", () => {
 			withOpenRequest((office) => {
 				const preview = office.ask((desk) => desk.previewErase(USER)).unwrap();
 				const erased = office.ask((desk) => desk.erase(USER)).unwrap();
@@ -209,7 +209,7 @@ export = () => {
 			});
 		});
 
-		it("counts a shared key's answers, which a restore and its undo leave as they are [long]", () => {
+		it("a look counts a shared key's escrow answers, and a restore and its undo keep them [long]", () => {
 			withOffice((_, __, world) => {
 				const guilds = world.store(GUILDS);
 				guilds.set(GUILD, { Data: { bank: 1 }, Meta: { Turn: 0, Migrations: [] } });

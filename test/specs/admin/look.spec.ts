@@ -3,8 +3,8 @@ import { KEY, SETTLE_SECONDS, STORE, USER } from "../game";
 import { withOffice } from "./office";
 
 export = () => {
-	describe("a look from outside the game", () => {
-		it("tells the data, who has the record, and what waits", () => {
+	describe("the admin CLI's look", () => {
+		it("returns the data, the lock's holder and the waiting messages", () => {
 			withOffice((office, post, world) => {
 				world.wait(SETTLE_SECONDS);
 				const { player } = post.join();
@@ -24,7 +24,7 @@ export = () => {
 			});
 		});
 
-		it("has the player's server save first, if it is asked to", () => {
+		it("asks the player's server to save first, if that is requested", () => {
 			withOffice((office, post, world) => {
 				world.wait(SETTLE_SECONDS);
 				const { profile } = post.join();
@@ -40,7 +40,7 @@ export = () => {
 			});
 		});
 
-		it("writes nothing, and needs no right to", () => {
+		it("writes nothing, and works with an API key that cannot write", () => {
 			withOffice((office, _, world) => {
 				office.cloud.rights = new Set(["objects:read", "versions:list"]);
 				const versions = office.ask((desk) => desk.versions(USER, 5)).unwrap();

@@ -5,8 +5,8 @@ import { Office, withOffice } from "./office";
 import { simulate } from "../../../kit/cloud/simulate";
 
 export = () => {
-	describe("the way to Roblox's data stores from outside", () => {
-		it("reads times as Open Cloud writes them, and writes them so", () => {
+	describe("the admin CLI's Open Cloud client", () => {
+		it("parses and formats Open Cloud's timestamps", () => {
 			same(fromIso("2022-02-02T23:30:06.5388799+00:00"), 1643844606.5388799, "a time of the documentation");
 			same(fromIso("soon"), 0, "no time");
 			for (const text of ["1970-01-01", "2000-02-29", "2024-12-31", "2025-01-01", "2026-03-01", "2100-02-28"]) {
@@ -15,7 +15,7 @@ export = () => {
 			}
 		});
 
-		it("turns pages of versions, and finds what was stored at a moment", () => {
+		it("reads all pages of a key's versions, and finds the version at a given time", () => {
 			simulate({}, (world) => {
 				const office = new Office(world);
 				const store = world.store(STORE);
@@ -57,7 +57,7 @@ export = () => {
 			});
 		});
 
-		it("keeps 400 sends at once within Roblox's limits [long]", () => {
+		it("keeps 400 simultaneous sends within Roblox's rate limits [long]", () => {
 			// A game server's limit on requests is not that of this machine.
 			simulate({ switches: { limits: false } }, (world) => {
 				const office = new Office(world);
@@ -94,7 +94,7 @@ export = () => {
 			});
 		});
 
-		it("names a 401 at the first write, and works once the key is accepted", () => {
+		it("reports HTTP 401 at the first write, and works once the API key is accepted", () => {
 			withOffice((office) => {
 				office.cloud.intercept = () => ({ status: 401 });
 				expectText(failureOf(office.ask((desk) => desk.send(USER, "grant", 1))).message, "HTTP 401");
@@ -104,7 +104,7 @@ export = () => {
 			});
 		});
 
-		it("writes no record if Open Cloud refuses only malformed versions", () => {
+		it("writes no record if Open Cloud does not enforce the version of a conditional write", () => {
 			withOffice((office, _, world) => {
 				office.cloud.ignoresVersions = true;
 				expectText(
@@ -115,7 +115,7 @@ export = () => {
 			});
 		});
 
-		it("waits where Roblox allows no more requests, and says what the key may not do", () => {
+		it("waits at Roblox's rate limit, and names the permission that the API key lacks", () => {
 			withOffice((office, _, world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				for (let count = 0; count < 320; count++) office.ask((desk) => desk.look(USER));

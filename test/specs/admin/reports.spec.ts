@@ -15,8 +15,8 @@ function exploit(world: World): number {
 }
 
 export = () => {
-	describe("what the desk says of a send", () => {
-		it("that no record exists; under a key that is no user's it makes one only if asked to", () => {
+	describe("the admin CLI's send", () => {
+		it("reports a missing record, and creates one for a key that is not a user's only on request", () => {
 			withOffice((office, _, world) => {
 				same(office.ask((desk) => desk.send(USER, "grant", 1)).unwrap().hasRecord, false, "hasRecord");
 				same(failureOf(office.ask((desk) => desk.send(8, "grant", 1, "a", false))).type, "not_found", "user 8");
@@ -41,7 +41,7 @@ export = () => {
 			});
 		});
 
-		it("that its id was used, and when, but not of its own write whose answer was lost", () => {
+		it("reports when its id was used before, but not for its own write whose response was lost", () => {
 			withOffice((office, post, world) => {
 				const order = (id: string) => office.ask((desk) => desk.send(USER, "grant", 5, id)).unwrap();
 				same(order("a").repeated, false, "the first");
@@ -57,7 +57,7 @@ export = () => {
 			});
 		});
 
-		it("that nothing was sent, if it could not even read", () => {
+		it("reports that nothing was sent if it could not read the record", () => {
 			withOffice((office) => {
 				office.ask((desk) => desk.send(USER, "grant", 1)).unwrap();
 				office.cloud.intercept = () => ({ status: 429, headers: { "retry-after": "600" } });
@@ -66,8 +66,8 @@ export = () => {
 		});
 	});
 
-	describe("a restore by the desk", () => {
-		it("names the version's own time and what it takes back, and can be undone once [long]", () => {
+	describe("the admin CLI's restore", () => {
+		it("reports the version's time and what it reverts, and can be undone once [long]", () => {
 			withOffice((office, post, world) => {
 				const began = world.cloudTime();
 				const at = exploit(world);
@@ -99,7 +99,7 @@ export = () => {
 			});
 		});
 
-		it("replaces nothing before its copy is stored, and the game's erasure takes the copy along [long]", () => {
+		it("changes nothing until its undo copy is stored, and driver.erase removes that copy [long]", () => {
 			withOffice((office, post, world) => {
 				const at = exploit(world);
 				office.cloud.intercept = ({ path }) =>
@@ -122,7 +122,7 @@ export = () => {
 			});
 		});
 
-		it("says so if it drops what a server has not saved, and otherwise keeps that for the undo [long]", () => {
+		it("saves a server's unsaved changes for the undo, or else reports that it has dropped them [long]", () => {
 			for (const crashes of [false, true]) {
 				withOffice((office, post, world) => {
 					const at = exploit(world);
@@ -142,7 +142,7 @@ export = () => {
 		});
 	});
 
-	it("an erasure first takes the user's tail out of the holder's spill, and leaves the others theirs", () => {
+	it("an erasure first removes the user's changes from the holder's DataStore log, and keeps other players'", () => {
 		withOffice((office, post, world) => {
 			world.wait(SETTLE_SECONDS);
 			const profiles = [USER, 8, 9].map((userId) => post.join(userId).profile);
@@ -177,7 +177,7 @@ export = () => {
 		});
 	});
 
-	it("without an API key, an erasure names the server whose spill may keep the user's tail", () => {
+	it("without an API key, an erasure names the server whose DataStore log may still have the user's changes", () => {
 		withOffice(({ machine }, post, world) => {
 			const url = "https://data.example.com/records";
 			const api = new RecordServer();
@@ -199,7 +199,7 @@ export = () => {
 		});
 	});
 
-	it("the pace of a sweep holds on the record server, too", () => {
+	it("a sweep keeps to its rate limit on the record server too", () => {
 		withOffice(({ machine }, _, world) => {
 			const url = "https://data.example.com/records";
 			world.services.web.setSecret(RECORD_SERVER_TOKEN, "token");
@@ -212,7 +212,7 @@ export = () => {
 		});
 	});
 
-	it("a fresh look says whether the server has saved", () => {
+	it("a look that asks the holder to save reports whether it has saved", () => {
 		withOffice((office, post, world) => {
 			world.wait(SETTLE_SECONDS);
 			post.set(post.join().profile, 5).unwrap();

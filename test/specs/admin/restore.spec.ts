@@ -93,8 +93,8 @@ function forget(seed: number, isErased: boolean): void {
 }
 
 export = () => {
-	describe("a record is put back from outside the game", () => {
-		it("while the player is offline, and the next join finds the old data", () => {
+	describe("the admin CLI's restore", () => {
+		it("restores an offline player's record, and the next join loads the old data", () => {
 			playLate((office, post) => {
 				const then_ = getRich(post);
 				same((office.ask((desk) => desk.dataAt(USER, then_)).unwrap() as { coins: number }).coins, 5, "then");
@@ -106,7 +106,7 @@ export = () => {
 			});
 		});
 
-		it("while the player plays: the player is kicked, and nothing is written over the old data", () => {
+		it("kicks an online player, whose server does not overwrite the restored data", () => {
 			playLate((office, post, world) => {
 				const then_ = getRich(post);
 				const { profile } = post.join();
@@ -121,7 +121,7 @@ export = () => {
 			});
 		});
 
-		it("whose server has crashed, or does not answer", () => {
+		it("works if the player's server has crashed or does not respond", () => {
 			playLate((office, post, world) => {
 				const then_ = getRich(post);
 				post.set(post.join().profile, 1000).unwrap();
@@ -136,7 +136,7 @@ export = () => {
 			});
 		});
 
-		it("with the messages that the old data lack, and those that wait now, each once [long]", () => {
+		it("delivers the messages that the old data lacks and those that wait now, each once [long]", () => {
 			playLate((office, post, world) => {
 				getRich(post);
 				office.ask((desk) => desk.send(USER, "letter", "old", "old")).unwrap();
@@ -154,7 +154,7 @@ export = () => {
 			});
 		});
 
-		it("in the format that the data had then", () => {
+		it("restores the old version's list of migrations together with its data", () => {
 			playLate((office, post, world) => {
 				const store = world.store(STORE);
 				store.set(KEY, recordWith({ gold: 5 }, ["a"]));
@@ -172,7 +172,7 @@ export = () => {
 			});
 		});
 
-		it("once, although the answer is lost and the player has played since", () => {
+		it("is applied only once if its response is lost and the player has played since", () => {
 			playLate((office, post, world) => {
 				const then_ = getRich(post);
 				// Five writes of the probe come before it, one for the time, and the copy for an undo.
@@ -194,12 +194,12 @@ export = () => {
 		});
 	});
 
-	it("a restoration takes away all that came before it, and so does an erasure, whatever fails [long]", () => {
+	it("data that a restore or erasure has removed never comes back, even if responses are lost [long]", () => {
 		for (let seed = 1; seed <= 10; seed++) forget(seed, seed % 2 === 0);
 	});
 
-	describe("a user is erased from outside the game", () => {
-		it("also while the user plays", () => {
+	describe("the admin CLI's erase", () => {
+		it("removes the record of a user who is online", () => {
 			playLate((office, post, world) => {
 				getRich(post);
 				const { profile } = post.join();

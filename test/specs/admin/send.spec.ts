@@ -96,7 +96,7 @@ function copies(seed: number): string {
 }
 
 export = () => {
-	describe("a message from outside the game", () => {
+	describe("a message from the admin CLI", () => {
 		it("takes effect within three seconds while the player plays", () => {
 			withOffice((office, post, world) => {
 				world.wait(SETTLE_SECONDS);
@@ -107,7 +107,7 @@ export = () => {
 			});
 		});
 
-		it("waits for a player who is offline, and counts once for each id", () => {
+		it("waits for an offline player, and is applied once for each id", () => {
 			withOffice((office, post) => {
 				const { player } = post.join();
 				post.server.leave(player);
@@ -120,7 +120,7 @@ export = () => {
 			});
 		});
 
-		it("reaches somebody who has never played at the first join, beside the messages of the game", () => {
+		it("reaches a new player at the first join, together with the game's own messages", () => {
 			for (const migrations of [[], [{ name: "a", migrate: () => error("new data need no migration", 0) }]]) {
 				withOffice((office, _, world) => {
 					const post = new Post(world, { driver: { migrations } });
@@ -137,7 +137,7 @@ export = () => {
 			}
 		});
 
-		it("does not keep a player's data from moving over at the first join", () => {
+		it("does not prevent the import of a player's old data at the first join", () => {
 			withOffice((office, _, world) => {
 				const importLegacy = {
 					library: "Old",
@@ -150,7 +150,7 @@ export = () => {
 			});
 		});
 
-		it("migrates nothing", () => {
+		it("runs no migration on the record", () => {
 			withOffice((office, post, world) => {
 				world.store(STORE).set("Player_8", recordWith({ gold: 3 }, ["newer"]), { userIds: [8] });
 				office.ask((desk) => desk.send(8, "grant", 1)).unwrap();
@@ -161,7 +161,7 @@ export = () => {
 			});
 		});
 
-		it("is refused over a value that is not Baton's, and with an id that is too long", () => {
+		it("is rejected if the key holds a value that is not a Baton record, or the id is too long", () => {
 			withOffice((office, _, world) => {
 				world.store(STORE).set("Player_7", { coins: 5 });
 				same(failureOf(office.ask((desk) => desk.send(USER, "grant", 1))).type, "invalid_record", "the error");
@@ -171,7 +171,7 @@ export = () => {
 			});
 		});
 
-		it("is never lost and never counts twice, whatever fails [long]", () => {
+		it("is never lost or applied twice, whichever request fails [long]", () => {
 			const wanted = new Array<string>();
 			for (let letter = 1; letter <= LETTERS; letter++) wanted.push(`${letter}`);
 			for (let seed = 1; seed <= 12; seed++) same(correspondence(seed), wanted.join(" "), `seed ${seed}`);

@@ -55,8 +55,8 @@ function sweepAround(nth: number, gap: number, isAfter: boolean, trouble = 0): v
 }
 
 export = () => {
-	describe("a sweep with undoDays", () => {
-		it("removes older copies for undoing, and nothing else", () => {
+	describe("baton sweep with undoDays", () => {
+		it("removes the undo copies that are older than that, and nothing else", () => {
 			simulate({ maxSeconds: 5 * DAY }, (world) => {
 				const office = new Office(world);
 				const store = world.store(STORE);
@@ -79,8 +79,8 @@ export = () => {
 		});
 	});
 
-	describe("a sweep", () => {
-		it("takes nothing that a returning player needs, and in the end everything [long]", () => {
+	describe("baton sweep", () => {
+		it("removes nothing that a returning player's recovery needs, and everything once it is unneeded [long]", () => {
 			for (let nth = 1; nth <= WRITES; nth++) {
 				for (const gap of [0, 0.3, 2]) sweepAround(nth, gap, true);
 				sweepAround(nth, 0.1, false);
@@ -88,7 +88,7 @@ export = () => {
 			}
 		});
 
-		it("keeps the journal of a trade whose players are away, and touches no young one", () => {
+		it("keeps the journal of a trade whose players are offline, and all recent journals", () => {
 			simulate({}, (world) => {
 				const market = new Market(world);
 				market.atWrite(4, "crashAfter");
@@ -106,7 +106,7 @@ export = () => {
 			});
 		});
 
-		it("takes the copy of a removed record out of a journal that the partner still needs", () => {
+		it("erases a removed player's data from a journal that the trade's partner still needs", () => {
 			simulate({ maxSeconds: 3 * DAY }, (world) => {
 				const market = new Market(world);
 				market.atWrite(4, "crashAfter");
@@ -128,7 +128,7 @@ export = () => {
 			});
 		});
 
-		it("keeps the journal while a record of the trade is one that only a newer Baton can read", () => {
+		it("keeps a trade's journal if one of its records has the format of a newer Baton", () => {
 			simulate({}, (world) => {
 				const market = new Market(world);
 				market.atWrite(4, "crashAfter");
@@ -143,7 +143,7 @@ export = () => {
 			});
 		});
 
-		it("removes the markers of aborted transactions, in the time that it is given", () => {
+		it("removes the old markers of aborted transactions, within its rate limit", () => {
 			simulate({}, (world) => {
 				const markers = world.store("CKMarkers");
 				for (let id = 1; id <= 12; id++) markers.set(`tx${id}`, id > 9 ? "committed" : "aborted");

@@ -27,7 +27,7 @@ function playedBefore(scene: Scene): number {
 
 export = () => {
 	for (const library of LIBRARIES) {
-		describe(`a message of the desk for a handler of ${library}`, () => {
+		describe(`a message from the admin CLI to a handler of ${library}`, () => {
 			it("arrives within seconds on the drop-in, once for each id", () => {
 				mixed(library, (scene) => {
 					const office = new Office(scene.world);
@@ -46,7 +46,7 @@ export = () => {
 			});
 
 			for (const kind of ["old", "dropIn"] as const) {
-				it(`waits for the first join on a server of the kind ${kind}, also if answers get lost`, () => {
+				it(`is delivered at the first join, even if responses are lost (${kind} server)`, () => {
 					mixed(library, (scene) => {
 						const { world } = scene;
 						const office = new Office(world);
@@ -69,7 +69,7 @@ export = () => {
 				});
 			}
 
-			it("reaches a player on an old server, whose record stays the library's own", () => {
+			it("reaches a player on a server with the original library, without converting the record", () => {
 				mixed(library, (scene) => {
 					const office = new Office(scene.world);
 					const session = scene.play(scene.old, "a");
@@ -80,7 +80,7 @@ export = () => {
 				});
 			});
 
-			it("takes the place of one that was sent to a driver by mistake", () => {
+			it("replaces a waiting message with the same id that was sent to a driver by mistake", () => {
 				mixed(library, (scene) => {
 					const office = new Office(scene.world);
 					const member = scene.start("dropIn");
@@ -96,7 +96,7 @@ export = () => {
 				});
 			});
 
-			it("is refused where no handler would see it, and changes nothing", () => {
+			it("is rejected without a write if no handler could receive it", () => {
 				mixed(library, (scene) => {
 					const office = new Office(scene.world);
 					const missing = office.ask((desk) => desk.sendToHandler(USER, "grant", 1, undefined, false));
@@ -115,7 +115,7 @@ export = () => {
 				});
 			});
 
-			it("is made of a gift that keeps the library out, by reopen", () => {
+			it("is created by reopen from a driver's message that locks the original library out", () => {
 				mixed(library, (scene) => {
 					const { old, world } = scene;
 					const office = new Office(world);
@@ -131,7 +131,7 @@ export = () => {
 			});
 		});
 
-		describe(`the desk on ${library}'s own records`, () => {
+		describe(`the admin CLI on records that ${library} wrote`, () => {
 			it("shows the data, the holder and old versions", () => {
 				mixed(library, (scene) => {
 					const moment = playedBefore(scene);
@@ -174,7 +174,7 @@ export = () => {
 			});
 
 			for (const kind of ["old", "dropIn"] as const) {
-				it(`restores once without moving the record, and undoes after a join of the kind ${kind}`, () => {
+				it(`restores once without converting the record, and can undo that after a join (${kind} server)`, () => {
 					mixed(library, (scene) => {
 						const moment = playedBefore(scene);
 						const office = new Office(scene.world);
@@ -193,7 +193,7 @@ export = () => {
 				});
 			}
 
-			it("brings back a removed record as the library's own", () => {
+			it("restores a removed record in the original library's format", () => {
 				mixed(library, (scene) => {
 					const moment = playedBefore(scene);
 					const office = new Office(scene.world);
@@ -204,7 +204,7 @@ export = () => {
 				});
 			});
 
-			it("leaves a record alone whose data a driver has converted since", () => {
+			it("rejects a restore if a driver has imported the record since that version", () => {
 				mixed(library, (scene) => {
 					const moment = playedBefore(scene);
 					const importLegacy = fromProfileStore((): History => ({ log: ["converted"] }));

@@ -35,8 +35,8 @@ function expectListed(office: Office, at: number, ids: string): void {
 }
 
 export = () => {
-	describe("a restore by the desk lists the messages that still wait", () => {
-		it("those of the old version and those sent since, but none that the old data includes", () => {
+	describe("the admin CLI's restore lists the messages that still wait", () => {
+		it("including the old version's and newer ones, but none that the old data already has", () => {
 			withOffice((office, _, world) => {
 				const [back, both, included, fresh] = ["back", "both", "included", "fresh"].map((id) => letter(id));
 				const at = keep(world, withMessages([back, both], [included]));
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("after an erasure, with a message that was sent to the empty key", () => {
+		it("including one that was sent to the key after an erasure", () => {
 			withOffice((office, _, world) => {
 				const at = keep(world, withMessages([letter("back")], [letter("included")]));
 				office.ask((desk) => desk.erase(USER)).unwrap();
@@ -64,7 +64,7 @@ export = () => {
 			});
 		});
 
-		it("over a value that is no record", () => {
+		it("even if it overwrites a value that is not a record", () => {
 			withOffice((office, _, world) => {
 				const at = keep(world, withMessages([letter("back")]));
 				world.store(STORE).set(KEY, "damaged");
@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("for a handler", () => {
+		it("including those for a ProfileStore handler", () => {
 			withOffice((office, _, world) => {
 				const own = { Data: { coins: 5 }, MetaData: { SessionLoadCount: 1 }, GlobalUpdates: [0, []] };
 				const at = keep(world, own as unknown as StoredRecord);
@@ -85,7 +85,7 @@ export = () => {
 		});
 	});
 
-	it("a second message cancels out one that waits", () => {
+	it("a second message can compensate for one that is still waiting", () => {
 		withOffice((office, post, world) => {
 			world.store(STORE).set(KEY, recordOf(10));
 			office.ask((desk) => desk.send(USER, "grant", 5000, "outage")).unwrap();

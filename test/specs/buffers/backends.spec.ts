@@ -9,7 +9,7 @@ import { Bag, mapOf, scribble, Village } from "./bags";
 const URL = "https://data.example.com/v1";
 
 export = () => {
-	it("Memory gives the next server the buffer as it was stored, and each read a copy", () => {
+	it("memoryBackend stores a buffer unchanged for the next server, and returns a copy to each read", () => {
 		simulate({}, (world) => {
 			const options = { driver: { backend: memoryBackend(new MemoryRecords()) } };
 			const village = new Village(world, options);
@@ -25,7 +25,7 @@ export = () => {
 		});
 	});
 
-	it("Http carries buffers as HttpService writes them, and a table that looks alike stays a table", () => {
+	it("httpBackend stores buffers in HttpService's JSON form, and keeps a similar table as a table", () => {
 		simulate({}, (world) => {
 			const api = new RecordServer();
 			world.services.web.serve(URL, api.handle);

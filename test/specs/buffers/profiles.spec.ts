@@ -23,7 +23,7 @@ export = () => {
 		});
 	});
 
-	it("a load alone leaves nothing to save", () => {
+	it("loading data with a buffer does not mark the profile as changed", () => {
 		inVillage((village) => {
 			const { player, profile } = village.join();
 			village.build(profile, "home");
@@ -62,7 +62,7 @@ export = () => {
 		});
 	});
 
-	it("what the game writes to its buffer after the update changes nothing", () => {
+	it("writing to a buffer after passing it to an update does not change the profile", () => {
 		inVillage((village) => {
 			const { profile } = village.join();
 			const handed = village.build(profile, "home");
@@ -73,7 +73,7 @@ export = () => {
 		});
 	});
 
-	it("what it writes to a buffer of profile.data is never stored", () => {
+	it("a direct write to a buffer in profile.data is never saved", () => {
 		inVillage((village) => {
 			const { profile } = village.join();
 			village.build(profile, "home");
@@ -86,7 +86,7 @@ export = () => {
 		});
 	});
 
-	it("a function of an update may write to the buffers it gets, and return the same data", () => {
+	it("an update's function may write to the buffers that it receives, and return the same table", () => {
 		inVillage((village) => {
 			const { profile } = village.join();
 			village.build(profile, "home");
@@ -120,7 +120,7 @@ export = () => {
 		});
 	});
 
-	it("the same data again are no change, and cost no save", () => {
+	it("an update with equal buffers is no change, and causes no save", () => {
 		inVillage((village) => {
 			const { profile } = village.join();
 			village.build(profile, "home");
@@ -152,7 +152,7 @@ export = () => {
 		});
 	});
 
-	it("two profiles that get the same buffer have one each", () => {
+	it("two profiles that are given the same buffer each get their own copy", () => {
 		inVillage((village) => {
 			const [first, second] = [village.join(1).profile, village.join(2).profile];
 			const house = houseOf("home");
@@ -164,7 +164,7 @@ export = () => {
 		});
 	});
 
-	it("a trade gives both a buffer of their own; a cancelled one leaves no trace of its function", () => {
+	it("a trade gives each player a separate buffer, and a cancelled trade changes no buffer", () => {
 		inVillage((village) => {
 			const [first, second] = [village.join(1).profile, village.join(2).profile];
 			village.build(first, "home");
@@ -187,7 +187,7 @@ export = () => {
 		});
 	});
 
-	it("a transaction does, too, with a profile of another driver and a lockless key", () => {
+	it("a transaction gives each participant a separate buffer, including another driver's profile and a lockless key", () => {
 		inVillage((village) => {
 			const { profile } = village.join();
 			village.build(profile, "home");
@@ -216,7 +216,7 @@ export = () => {
 		});
 	});
 
-	it("updates of a lockless key run again and again, each time on the buffers as stored", () => {
+	it("each rerun of a lockless update starts from the stored buffers", () => {
 		simulate({}, (world) => {
 			const [one, two] = [new Village(world), new Village(world)];
 			const count = (village: Village) => {

@@ -1,8 +1,8 @@
 import { simulate } from "../../../kit/cloud/simulate";
 
 export = () => {
-	describe("a server's clocks", () => {
-		it("count virtual time; the monotonic one from a start of its own", () => {
+	describe("an emulated server's clocks", () => {
+		it("follow virtual time, and the monotonic clock has its own starting point", () => {
 			simulate({ startTime: 1000000 }, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();

@@ -13,7 +13,7 @@ export = () => {
 			});
 		});
 
-		it("Studio without API access: every call fails (both text forms); with access it reaches the live data", () => {
+		it("every call fails in Studio without API access, and reaches the live data with it", () => {
 			for (const form of ["old", "new"] as const) {
 				simulate({ switches: { errorTexts: form } }, (world) => {
 					const part =

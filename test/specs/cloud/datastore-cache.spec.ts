@@ -18,7 +18,7 @@ export = () => {
 			});
 		});
 
-		it("UpdateAsync writes on the newest value, whatever is cached", () => {
+		it("UpdateAsync writes on top of the newest value, whatever is cached", () => {
 			onServer({}, (store, _server, world) => {
 				world.store("Coins").set("k", 1);
 				store.GetAsync("k");
@@ -27,7 +27,7 @@ export = () => {
 			});
 		});
 
-		it("a server's own writes and removals renew it, or not, by the switch", () => {
+		it("is refreshed by the server's own writes and removals, depending on an emulator setting", () => {
 			for (const renews of [true, false]) {
 				onServer({ switches: { ownWritesUpdateCache: renews } }, (store, _server, world) => {
 					world.store("Coins").set("k", 1);
@@ -40,7 +40,7 @@ export = () => {
 			}
 		});
 
-		it("a write that failed, though it landed, leaves the old value cached", () => {
+		it("keeps the old value after a write that was applied but returned an error", () => {
 			onServer({}, (store, server, world) => {
 				world.store("Coins").set("k", 1);
 				store.GetAsync("k");
@@ -51,7 +51,7 @@ export = () => {
 			});
 		});
 
-		it("a key found missing is cached too, or not, by the switch", () => {
+		it("also caches that a key is missing, depending on an emulator setting", () => {
 			for (const cached of [true, false]) {
 				onServer({ switches: { cacheMissing: cached } }, (store, _server, world) => {
 					expect(store.GetAsync("k")[0]).to.equal(undefined);
@@ -61,7 +61,7 @@ export = () => {
 			}
 		});
 
-		it("is one for each scope and server", () => {
+		it("is separate for each scope and server", () => {
 			simulate({}, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();
@@ -75,7 +75,7 @@ export = () => {
 			});
 		});
 
-		it("a cached read takes no time and no budget, and yields or not, by the switch", () => {
+		it("serves a read without time or request budget, and an emulator setting decides whether that yields", () => {
 			for (const yields of [true, false]) {
 				withServer({ switches: { cachedReadYields: yields } }, (server, world) => {
 					const store = server.dataStores.GetDataStore("Coins");

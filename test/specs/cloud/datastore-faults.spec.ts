@@ -23,8 +23,8 @@ function faulty(fault: Omit<Fault, "service">, body: (server: Server, world: Wor
 }
 
 export = () => {
-	describe("a fault of a data store", () => {
-		it("failBefore: the caller hears an error, nothing is written (both text forms)", () => {
+	describe("an injected DataStore fault", () => {
+		it("failBefore: the call throws and nothing is written, with Roblox's old and new error texts", () => {
 			for (const form of ["old", "new"] as const) {
 				withServer({ switches: { errorTexts: form } }, (server, world) => {
 					world.faults.add({ service: "DataStore", effect: "failBefore" });
@@ -38,7 +38,7 @@ export = () => {
 			}
 		});
 
-		it("a fault's own message is what the caller hears", () => {
+		it("makes the call throw the fault's own message, if it has one", () => {
 			faulty({ effect: "failBefore", message: "DatastoreThrottled" }, (server) => {
 				thrownBy(() => server.run(() => increment(server)), "DatastoreThrottled");
 			});
@@ -53,7 +53,7 @@ export = () => {
 			});
 		});
 
-		it("landLate: written some time after the caller heard an error, on what is stored then", () => {
+		it("landLate: the call throws, and its write is applied later to the value that is stored then", () => {
 			const runs = { count: 0 };
 			faulty({ effect: "landLate", seconds: 20, count: 1 }, (server, world) => {
 				thrownBy(() => server.run(() => increment(server, runs)));
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("landLate after the server's death: written if nothing was written since, as nobody can run the transform", () => {
+		it("landLate after a crash: the write is applied only if the key is unchanged, since its transform cannot rerun", () => {
 			for (const changed of [false, true]) {
 				faulty({ effect: "landLate", seconds: 20, count: 1 }, (server, world) => {
 					thrownBy(() => server.run(() => increment(server)));
@@ -77,7 +77,7 @@ export = () => {
 			}
 		});
 
-		it("landLate of a removal lands over whatever is there", () => {
+		it("landLate: a delayed removal deletes whatever is stored by then", () => {
 			faulty({ op: "RemoveAsync", effect: "landLate", seconds: 20 }, (server, world) => {
 				thrownBy(() => server.run(() => server.platform.dataStores.GetDataStore("Coins").RemoveAsync("k")));
 				world.store("Coins").set("k", 50);
@@ -87,7 +87,7 @@ export = () => {
 			});
 		});
 
-		it("conflict and rerun: the transform runs again so many times, and one result is written", () => {
+		it("conflict and rerun: the transform reruns the given number of times, and one result is written", () => {
 			for (const effect of ["conflict", "rerun"] as const) {
 				const runs = { count: 0 };
 				faulty({ effect, times: 3 }, (server, world) => {
@@ -98,7 +98,7 @@ export = () => {
 			}
 		});
 
-		it("loseCommit: written, then the transform runs once more on its own result", () => {
+		it("loseCommit: the write is applied, and the transform then reruns on its own result", () => {
 			faulty({ effect: "loseCommit" }, (server, world) => {
 				expect(server.run(() => increment(server))).to.equal(12);
 				expect(world.trace.durableWrites()).to.equal(2);
@@ -115,7 +115,7 @@ export = () => {
 			});
 		});
 
-		it("duplicate: the transform runs and writes once more after the caller has its answer", () => {
+		it("duplicate: the transform runs and writes once more after the call has returned", () => {
 			faulty({ effect: "duplicate", seconds: 5 }, (server, world) => {
 				expect(server.run(() => increment(server))).to.equal(11);
 				expect(world.store("Coins").get("k")).to.equal(11);
@@ -124,7 +124,7 @@ export = () => {
 			});
 		});
 
-		it("landLate and duplicate, afterWrites: once right after each of those later writes of the store", () => {
+		it("landLate and duplicate with afterWrites: the write is applied right after each listed later write", () => {
 			for (const effect of ["landLate", "duplicate"] as const) {
 				faulty({ effect, count: 1, afterWrites: [1, 3] }, (server, world) => {
 					const write = () => server.run(() => increment(server));
@@ -162,7 +162,7 @@ export = () => {
 			});
 		});
 
-		it("hang: never answered, applied only if told so", () => {
+		it("hang: the call never returns, and is applied only if the fault says so", () => {
 			for (const lands of [false, true]) {
 				faulty({ effect: "hang", lands }, (server, world) => {
 					let answered = false;
@@ -177,7 +177,7 @@ export = () => {
 			}
 		});
 
-		it("crashBefore and crashAfter: the server dies right before, right after the write", () => {
+		it("crashBefore and crashAfter: the server crashes right before or right after the write", () => {
 			for (const effect of ["crashBefore", "crashAfter"] as const) {
 				faulty({ effect, durableOnly: true }, (server, world) => {
 					thrownBy(() => server.run(() => increment(server)), "died");
@@ -187,14 +187,14 @@ export = () => {
 			}
 		});
 
-		it("throttle: the caller hears that the request was throttled", () => {
+		it("throttle: the call fails with a throttling error", () => {
 			faulty({ effect: "throttle" }, (server, world) => {
 				thrownBy(() => server.run(() => increment(server)), "Throttled");
 				expect(world.store("Coins").get("k")).to.equal(10);
 			});
 		});
 
-		it("delay: on the way there, between transform and commit, or on the way back", () => {
+		it("delay: delays the request, the time between transform and commit, or the response", () => {
 			const appliedAndAnswered = (fault: Omit<Fault, "service">): string => {
 				const world = faulty({ ...fault, effect: "delay", seconds: 20 }, (server) =>
 					server.run(() => increment(server)),
@@ -222,7 +222,7 @@ export = () => {
 			});
 		});
 
-		it("a save that is delayed after its transform does not run it again without need, and lands after a crash", () => {
+		it("a save that is delayed after its transform does not rerun it needlessly, and is applied even after a crash", () => {
 			for (const crashes of [false, true]) {
 				const runs = { count: 0 };
 				faulty({ effect: "delay", durableOnly: true, seconds: 20 }, (server, world) => {
@@ -237,7 +237,7 @@ export = () => {
 			}
 		});
 
-		it("a paused server's update waits for it with its transform, and then sees what was written meanwhile", () => {
+		it("a frozen server's transform runs once the server resumes, and sees the writes made meanwhile", () => {
 			withServer({}, (server, world) => {
 				const other = world.startServer();
 				world.store("Coins").set("k", 10);
@@ -253,8 +253,8 @@ export = () => {
 		});
 	});
 
-	describe("where a fault hits", () => {
-		it("the Nth durable write: cancelled and other calls do not count", () => {
+	describe("the filter of an injected fault", () => {
+		it("can select the Nth write, without counting cancelled updates or other calls", () => {
 			onServer({}, (store, _server, world) => {
 				const handle = world.faults.add({
 					service: "DataStore",
@@ -276,7 +276,7 @@ export = () => {
 			});
 		});
 
-		it("by operation, store, key and server, so many times, with a probability, until removed", () => {
+		it("can select by operation, store, key, server, count and probability, until the fault is removed", () => {
 			simulate({}, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();
@@ -330,7 +330,7 @@ export = () => {
 			});
 		});
 
-		it("a crash hits one server only, unless told otherwise", () => {
+		it("limits a crash to one server by default", () => {
 			simulate({}, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();

@@ -20,8 +20,8 @@ function flood(server: Server, count: number, prefix = "k"): { answered: number;
 }
 
 export = () => {
-	describe("a server's budget", () => {
-		it("with the switches, piles up to a minute's worth only, with a burst of a given size at the start", () => {
+	describe("a server's DataStore request budget", () => {
+		it("can be configured to hold only one minute's requests, with a given initial burst", () => {
 			withServer({ switches: { startupBurst: 100, budgetPilesUp: false } }, (server, world) => {
 				const left = (): number => server.dataStores.GetRequestBudgetForRequestType({ Name: "StandardWrite" });
 				expect(left()).to.equal(160);
@@ -40,7 +40,7 @@ export = () => {
 			});
 		});
 
-		it("queues 30 requests beyond it with Roblox's warning, and drops the rest as throttled (both text forms)", () => {
+		it("once empty, queues 30 requests with Roblox's warning, and fails the rest as throttled", () => {
 			for (const form of ["old", "new"] as const) {
 				withServer({ switches: { startupBurst: 0, errorTexts: form } }, (server, world) => {
 					const seen = flood(server, 100);
@@ -65,7 +65,7 @@ export = () => {
 			}
 		});
 
-		it("comes back steadily, or once a second, by the switch", () => {
+		it("refills continuously or once a second, depending on an emulator setting", () => {
 			for (const ticks of [false, true]) {
 				const switches = { startupBurst: 0, budgetPilesUp: false, budgetTicks: ticks, otherPlayers: 10 };
 				withServer({ switches }, (server, world) => {
@@ -81,7 +81,7 @@ export = () => {
 			}
 		});
 
-		it("is told by the older names, too: an update needs a read and a write", () => {
+		it("is also reported for the older request types, and UpdateAsync needs both a read and a write", () => {
 			withServer({ switches: { startupBurst: 0 } }, (server) => {
 				const left = (name: string): number => server.dataStores.GetRequestBudgetForRequestType({ Name: name });
 				server.run(() => server.dataStores.GetDataStore("Limits").GetAsync("a"));
@@ -91,7 +91,7 @@ export = () => {
 			});
 		});
 
-		it("under the former rules is 60 and 10 for each player, with no limit of the experience", () => {
+		it("is 60 plus 10 for each player under Roblox's former rules, without a limit for the experience", () => {
 			simulate({ switches: { startupBurst: 0, budgetPilesUp: false, budgetRules: "former" } }, (world) => {
 				const servers = new Array<Server>();
 				for (let index = 0; index < 6; index++) servers.push(world.startServer());
@@ -127,7 +127,7 @@ export = () => {
 			});
 		});
 
-		it("a queued request dies with its server", () => {
+		it("drops a queued request when its server ends", () => {
 			withServer({ switches: { startupBurst: 0 } }, (server, world) => {
 				flood(server, 70);
 				world.wait(0.5);
@@ -137,7 +137,7 @@ export = () => {
 			});
 		});
 
-		it("is off, as all limits, by the switch", () => {
+		it("can be turned off in the emulator, together with all other limits", () => {
 			withServer({ switches: { limits: false } }, (server, world) => {
 				const seen = flood(server, 1000);
 				world.wait(1);
@@ -165,8 +165,8 @@ export = () => {
 		});
 	});
 
-	describe("the experience's writes", () => {
-		it("came at the rate of the players who were online, when they leave with their server", () => {
+	describe("the experience's write budget", () => {
+		it("keeps what it gained from online players after their server crashes", () => {
 			simulate({ switches: { startupBurst: 1000 } }, (world) => {
 				const full = world.startServer();
 				for (let userId = 1; userId <= 5; userId++) full.join(userId);
@@ -179,7 +179,7 @@ export = () => {
 			});
 		});
 
-		it("bind before its reads where players are online: 300 and 20 for each", () => {
+		it("runs out before the read budget if players are online, at 300 plus 20 for each", () => {
 			simulate({ switches: { otherPlayers: 5, startupBurst: 1000 } }, (world) => {
 				const seen = flood(world.startServer(), 450);
 				world.wait(0.5);
@@ -194,7 +194,7 @@ export = () => {
 	describe("the throughput of a key", () => {
 		const megabyte = string.rep("x", 1024 * 1024 - 2);
 
-		it("is 4 MB of writes in 60 seconds, over all servers: more fails as KeyThrottled (both text forms) [long]", () => {
+		it("is 4 MB of writes in 60 seconds for all servers together, and more fails with KeyThrottled [long]", () => {
 			for (const form of ["old", "new"] as const) {
 				onServer({ switches: { errorTexts: form } }, (store, server, world) => {
 					for (let write = 0; write < 4; write++) store.UpdateAsync("k", () => $tuple(megabyte));
@@ -210,7 +210,7 @@ export = () => {
 			}
 		});
 
-		it("with the switch, a write over it waits its turn instead", () => {
+		it("can be configured to delay a write over the limit instead of failing it", () => {
 			onServer({ switches: { keyThroughput: "wait" } }, (store, _server, world) => {
 				for (let write = 0; write < 4; write++) store.UpdateAsync("k", () => $tuple(megabyte));
 				store.UpdateAsync("k", () => $tuple(1));
@@ -232,7 +232,7 @@ export = () => {
 			});
 		});
 
-		it("the cooldown of 6 s between writes of one key, of old, is a switch", () => {
+		it("can be configured to have Roblox's former 6 s cooldown between writes", () => {
 			const twoWrites = (cooldown: number): number => {
 				const world: World = onServer({ switches: { writeCooldown: cooldown } }, (store) => {
 					store.UpdateAsync("k", () => $tuple(1));

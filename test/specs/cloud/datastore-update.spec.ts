@@ -22,7 +22,7 @@ export = () => {
 			});
 		});
 
-		it("gives it the stored value and key info of whichever server wrote last; versions and times move on", () => {
+		it("passes the transform the latest value and key info from any server, and advances the version and time", () => {
 			simulate({}, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();
@@ -66,7 +66,7 @@ export = () => {
 			});
 		});
 
-		it("with the switch, a cancelled call answers what is stored", () => {
+		it("can be configured to return the stored value after a cancel", () => {
 			onServer({ switches: { cancelReturnsStored: true } }, (store, _server, world) => {
 				world.store("Coins").set("k", 5);
 				expect(store.UpdateAsync("k", () => $tuple(undefined))[0]).to.equal(5);
@@ -91,7 +91,7 @@ export = () => {
 			});
 		});
 
-		it("says nothing of a transform in which its server crashes", () => {
+		it("reports no error for a transform during which its server crashes", () => {
 			simulate({}, (world) => {
 				const server = world.startServer();
 				const { dataStores, task: lib } = server.platform;
@@ -107,7 +107,7 @@ export = () => {
 			});
 		});
 
-		it("with the switch, refuses a transform that yields, and writes nothing", () => {
+		it("can be configured to reject a transform that yields, and then writes nothing", () => {
 			onServer({ switches: { transformErrorPropagates: true } }, (store, server, world) => {
 				thrownBy(
 					() =>
@@ -122,7 +122,7 @@ export = () => {
 			});
 		});
 
-		it("a transform that breaks: its error goes to the output and the write is cancelled, without an error", () => {
+		it("prints the error of a transform that throws, and cancels the write without throwing", () => {
 			onServer({}, (store, _server, world) => {
 				world.expectThreadErrors.push("transform broke");
 				world.store("Coins").set("k", 5);
@@ -133,7 +133,7 @@ export = () => {
 			});
 		});
 
-		it("with the switch, a transform that breaks fails the call with its error", () => {
+		it("can be configured to rethrow the error of a transform", () => {
 			onServer({ switches: { transformErrorPropagates: true } }, (store, _server, world) => {
 				thrownBy(() => store.UpdateAsync("k", () => error("transform broke")), "transform broke");
 				expect(world.store("Coins").get("k")).to.equal(undefined);
@@ -156,7 +156,7 @@ export = () => {
 			});
 		});
 
-		it("SetAsync of nil is an error and no removal", () => {
+		it("SetAsync of nil throws, and does not remove the key", () => {
 			withServer({}, (server, world) => {
 				world.store("Coins").set("k", 5);
 				const store = server.dataStores.GetDataStore("Coins");
@@ -192,7 +192,7 @@ export = () => {
 			});
 		});
 
-		it("a key written again after its removal keeps its first creation time, or not, by the switch", () => {
+		it("a key that is written again after its removal keeps its creation time, depending on an emulator setting", () => {
 			for (const survives of [true, false]) {
 				onServer({ switches: { createdTimeSurvivesRemoval: survives } }, (store, server) => {
 					const [, before] = store.UpdateAsync("k", () => $tuple(1));
@@ -209,8 +209,8 @@ export = () => {
 		});
 	});
 
-	describe("a data store's identity", () => {
-		it("is its name and scope: the same object for the same two, other keys for others", () => {
+	describe("GetDataStore", () => {
+		it("returns the same object for the same name and scope, and separate keys for any other", () => {
 			onServer({}, (store, server, world) => {
 				const { dataStores } = server.platform;
 				expect(dataStores.GetDataStore("Coins")).to.equal(store);

@@ -31,7 +31,7 @@ export = () => {
 			});
 		});
 
-		it("has a number for a key as its text, as a user id often is", () => {
+		it("has its numeric table keys, such as user ids, converted to strings", () => {
 			onServer({}, (store, _server, world) => {
 				store.UpdateAsync(12345678901 as unknown as string, () => $tuple(5));
 				expect(world.store("Coins").get("12345678901")).to.equal(5);
@@ -63,7 +63,7 @@ export = () => {
 			expect((back.mixed as unknown as Array<string>).join("")).to.equal("ab");
 		});
 
-		it("with the switch, mixed tables and arrays with gaps are refused", () => {
+		it("is rejected if it is a mixed table or an array with gaps, depending on an emulator setting", () => {
 			const mixed = ["a"] as unknown as Loose;
 			mixed.name = "b";
 			onServer({ switches: { oddTables: "refuse" } }, (store, _server, world) => {
@@ -78,7 +78,7 @@ export = () => {
 			});
 		});
 
-		it("metatables are gone", () => {
+		it("loses its metatables", () => {
 			class Pet {
 				public constructor(public readonly name: string) {}
 				public bark(): string {
@@ -90,7 +90,7 @@ export = () => {
 			expect(getmetatable(back.pet)).to.equal(undefined);
 		});
 
-		it("NaN and infinity are stored, or with the switch refused", () => {
+		it("may hold NaN and infinity, unless the emulator is configured to reject them", () => {
 			onServer({}, (store) => {
 				const [value] = store.UpdateAsync("k", () => $tuple({ nan: 0 / 0, big: math.huge }));
 				const { nan, big } = value as { nan: number; big: number };
@@ -157,7 +157,7 @@ export = () => {
 			});
 		});
 
-		it("is measured as JSON, escapes counted; over 4,194,304 bytes it is refused [long]", () => {
+		it("is rejected if its JSON, including escapes, exceeds 4,194,304 bytes [long]", () => {
 			expect(stringBytes("abc")).to.equal(5);
 			expect(stringBytes('a"b\\c\nd')).to.equal(12);
 			expect(stringBytes("\x01\x7f")).to.equal(9);

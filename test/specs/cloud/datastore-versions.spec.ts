@@ -19,7 +19,7 @@ function versionsOf(store: Store, key: string): Array<VersionInfo> {
 
 export = () => {
 	describe("versions of a key", () => {
-		it("the first write of each UTC hour keeps the version before; later ones take its place for good", () => {
+		it("the first write of each UTC hour keeps the previous version, and later writes replace that hour's version", () => {
 			onServer({ startTime: START + 10 }, (store, server) => {
 				const [, first] = store.UpdateAsync("k", () => $tuple("00:00"));
 				server.platform.task.wait(HOUR / 2);
@@ -35,7 +35,7 @@ export = () => {
 			});
 		});
 
-		it("a removal is a tombstone; what was there stays readable, the version of the same hour by the switch", () => {
+		it("a removal adds a tombstone and keeps older versions, and a setting decides about that of the same hour", () => {
 			for (const keeps of [true, false]) {
 				onServer({ startTime: START + 10, switches: { removalKeepsHour: keeps } }, (store, server) => {
 					store.UpdateAsync("k", () => $tuple("old"));
@@ -53,7 +53,7 @@ export = () => {
 			}
 		});
 
-		it("old versions go 30 days after they were replaced; the newest stays", () => {
+		it("old versions are deleted 30 days after they were replaced, and the newest is kept", () => {
 			onServer({ startTime: START + 10, maxSeconds: 1e9 }, (store, server) => {
 				store.UpdateAsync("k", () => $tuple(1));
 				server.platform.task.wait(HOUR);

@@ -46,7 +46,7 @@ export = () => {
 	});
 
 	describe("the latency profiles", () => {
-		it("fast: every data store call well under 0.3 s; live: 0.3 to 0.6 s", () => {
+		it("keep each DataStore call well under 0.3 s for fast, and between 0.3 and 0.6 s for live", () => {
 			for (const [profile, low, high] of [
 				["fast", 0, 0.3],
 				["live", 0.3, 0.6],
@@ -67,8 +67,8 @@ export = () => {
 		});
 	});
 
-	describe("the trace", () => {
-		it("tells for each call its server, time, key, outcome and whether it wrote", () => {
+	describe("the emulator's trace", () => {
+		it("records each call's server, time, key and outcome, and whether it wrote", () => {
 			const world = simulate({}, (running) => {
 				const server = running.startServer({ name: "Alpha" });
 				const store = server.platform.dataStores.GetDataStore("Coins");

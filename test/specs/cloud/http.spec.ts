@@ -77,7 +77,7 @@ export = () => {
 			});
 		});
 
-		it("bring header names in lower case, or as written, by switch", () => {
+		it("return header names in lower case or unchanged, depending on an emulator setting", () => {
 			for (const httpLowerCaseHeaders of [true, false]) {
 				simulate({ switches: { httpLowerCaseHeaders } }, (world) => {
 					world.services.web.serve("https://a", () => ({ status: 200, headers: { ETag: "1" } }));
@@ -87,7 +87,7 @@ export = () => {
 			}
 		});
 
-		it("do not throw on a status that tells of a failure", () => {
+		it("do not throw for an HTTP error status", () => {
 			simulate({}, (world) => {
 				world.services.web.serve("https://a", () => ({ status: 412 }));
 				const answer = ask(world.startServer(), { Url: "https://a/b" });
@@ -96,7 +96,7 @@ export = () => {
 			});
 		});
 
-		it("throw when nobody is there, on a broken URL, and when the experience does not allow them", () => {
+		it("throw for an unknown host, an invalid URL, or an experience without HTTP access", () => {
 			withServer({}, (server, world) => {
 				const call = (url: string) => () => server.platform.http.RequestAsync({ Url: url, Method: "GET" });
 				expect(problemOf(server, call("https://nobody"))).to.equal("HttpError: ConnectFail");
@@ -113,7 +113,7 @@ export = () => {
 			});
 		});
 
-		it("fail on the way there or on the way back, where a fault says so", () => {
+		it("can be made to fail before or after they reach the web server", () => {
 			withServer({}, (server, world) => {
 				let writes = 0;
 				world.services.web.serve("https://a", () => {
@@ -131,7 +131,7 @@ export = () => {
 			});
 		});
 
-		it("are 500 a minute for a server; others fail, or stall for 30 s, by switch", () => {
+		it("are limited to 500 a minute per server, and further ones fail or wait 30 s, depending on a setting", () => {
 			for (const httpOverLimit of ["error", "stall"] as const) {
 				withServer({ switches: { httpOverLimit } }, (server, world) => {
 					world.services.web.serve("https://a", () => ({ status: 200 }));
@@ -152,7 +152,7 @@ export = () => {
 	});
 
 	describe("secrets", () => {
-		it("show their text to nobody but the web server", () => {
+		it("reveal their value only to the web server", () => {
 			withServer({}, (server, world) => {
 				const { http } = server.platform;
 				world.services.web.setSecret("token", "abc123");
@@ -173,7 +173,7 @@ export = () => {
 			});
 		});
 
-		it("that are not set cannot be had", () => {
+		it("cannot be read unless they are set", () => {
 			withServer({}, (server) => {
 				expectText(
 					problemOf(server, () => server.platform.http.GetSecret("none")),
@@ -183,8 +183,8 @@ export = () => {
 		});
 	});
 
-	describe("the way to real web servers", () => {
-		it("takes what no server of the world answers, as JSON text", () => {
+	describe("the emulator's connection to real web servers", () => {
+		it("receives, as JSON, each request that no emulated web server handles", () => {
 			withServer({}, (server, world) => {
 				let sent = "";
 				world.services.web.connect((request) => {

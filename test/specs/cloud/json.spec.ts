@@ -8,7 +8,7 @@ function refuses(call: () => unknown): string {
 
 // HttpService's JSON: what a value looks like after a journey to the cloud and back.
 export = () => {
-	describe("JSON text", () => {
+	describe("the emulator's JSON codec", () => {
 		it("writes strings, numbers and booleans", () => {
 			expect(encodeJson("a")).to.equal('"a"');
 			expect(encodeJson(1)).to.equal("1");
@@ -44,7 +44,7 @@ export = () => {
 			expect(encodeJson([() => {}, 1])).to.equal("[null,1]");
 		});
 
-		it("refuses a table that contains itself, but not one that occurs twice", () => {
+		it("rejects a table that contains itself, but not one that occurs twice", () => {
 			const loop: { self?: unknown } = {};
 			loop.self = loop;
 			expect(refuses(() => encodeJson(loop))).to.equal("tables cannot be cyclic");
@@ -52,12 +52,12 @@ export = () => {
 			expect(encodeJson([twice, twice])).to.equal('[{"a":1},{"a":1}]');
 		});
 
-		it("refuses a string that is not UTF-8, as a value and as a key", () => {
+		it("rejects a string that is not UTF-8, as a value and as a key", () => {
 			expect(refuses(() => encodeJson(string.char(255)))).to.equal("Can't convert to JSON");
 			expect(refuses(() => encodeJson({ [string.char(255)]: 1 }))).to.equal("Can't convert to JSON");
 		});
 
-		it("carries infinity and NaN, which are no JSON", () => {
+		it("preserves infinity and NaN, although they are not valid JSON", () => {
 			const tagged = (name: string): string => `{"m":null,"t":"numeric","v":"${name}"}`;
 			expect(encodeJson([math.huge, -math.huge])).to.equal(`[${tagged("inf")},${tagged("-inf")}]`);
 			expect(encodeJson(0 / 0)).to.equal(tagged("nan"));
@@ -69,7 +69,7 @@ export = () => {
 			expect(back[1]).to.equal(-math.huge);
 		});
 
-		it("carries buffers as an object that no table is written as", () => {
+		it("encodes a buffer as an object that no table can imitate", () => {
 			const texts: ReadonlyArray<[bytes: string, base64: string]> = [
 				["", ""],
 				["a", "YQ=="],
@@ -96,7 +96,7 @@ export = () => {
 			expect(getmetatable(copyThroughJson(new Thing()))).to.equal(undefined);
 		});
 
-		it("gives a copy that shares nothing", () => {
+		it("decodes a copy that shares no table with the original", () => {
 			const value = { list: [{ a: 1 }] };
 			const copy = copyThroughJson(value);
 			expect(copy).never.to.equal(value);
@@ -131,7 +131,7 @@ export = () => {
 			expect(list[2]).to.equal(3);
 		});
 
-		it("refuses what is not JSON", () => {
+		it("rejects text that is not JSON", () => {
 			const broken = [
 				"",
 				"{",

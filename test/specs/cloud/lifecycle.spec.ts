@@ -18,8 +18,8 @@ function watched(world: World): { server: Server; seen: Array<string> } {
 }
 
 export = () => {
-	describe("a server's identity", () => {
-		it("is a GUID of its own, or empty in Studio", () => {
+	describe("a server's JobId", () => {
+		it("is a unique GUID, or empty in Studio", () => {
 			simulate({}, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();
@@ -53,7 +53,7 @@ export = () => {
 			});
 		}
 
-		it("runs the close callbacks side by side and waits for the slowest", () => {
+		it("runs the BindToClose callbacks in parallel, and waits for the slowest", () => {
 			withServer({}, (server, world) => {
 				for (const seconds of [3, 8, 5]) server.platform.bindToClose(() => server.platform.task.wait(seconds));
 				server.shutdown();
@@ -75,7 +75,7 @@ export = () => {
 			});
 		});
 
-		it("goes on when a callback breaks, and collects its error", () => {
+		it("continues if a BindToClose callback throws, and records the error", () => {
 			simulate({}, (world) => {
 				world.expectThreadErrors.push("closing broke");
 				const server = world.startServer();
@@ -91,7 +91,7 @@ export = () => {
 			});
 		});
 
-		it("takes no callback any more once it closes", () => {
+		it("accepts no new BindToClose callback once it has begun", () => {
 			simulate({}, (world) => {
 				const server = world.startServer();
 				let why: string | undefined;
@@ -117,7 +117,7 @@ export = () => {
 			});
 		});
 
-		it("lets data store calls through until the callbacks are done; then they fail as shutting down (both text forms)", () => {
+		it("allows DataStore calls until the callbacks have returned, and then fails them with a shutdown error", () => {
 			for (const form of ["old", "new"] as const) {
 				withServer({ switches: { teardownSeconds: 1, errorTexts: form } }, (server, world) => {
 					const store = server.platform.dataStores.GetDataStore("Coins");
@@ -141,7 +141,7 @@ export = () => {
 			}
 		});
 
-		it("may word that failure as the web service's (both text forms)", () => {
+		it("can be configured to fail late DataStore calls with error 402", () => {
 			for (const form of ["old", "new"] as const) {
 				simulate(
 					{ switches: { teardownSeconds: 1, errorTexts: form, shutdownError: "webService" } },
@@ -169,7 +169,7 @@ export = () => {
 			});
 		});
 
-		it("that a crash ends in its first step has not closed the server", () => {
+		it("ends at once, without a teardown, if the server crashes in its first step", () => {
 			simulate({}, (world) => {
 				const { server } = watched(world);
 				server.crashAtStep(1);
@@ -178,7 +178,7 @@ export = () => {
 			});
 		});
 
-		it("that the server does not survive still ends", () => {
+		it("still returns if the server crashes during it", () => {
 			simulate({}, (world) => {
 				const { server } = watched(world);
 				world.after(1, () => server.crash());
@@ -198,7 +198,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a request under way to land, when its transform had run", () => {
+		it("lets an update in flight be applied if its transform has run", () => {
 			withServer({ switches: { frames: false } }, (server, world) => {
 				const store = server.platform.dataStores.GetDataStore("Coins");
 				let ran = false;
@@ -216,7 +216,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a removal under way to land, whatever comes", () => {
+		it("always lets a removal in flight be applied", () => {
 			withServer({}, (server, world) => {
 				world.store("Coins").set("k", 1);
 				server.spawn(() => server.platform.dataStores.GetDataStore("Coins").RemoveAsync("k"));
@@ -226,7 +226,7 @@ export = () => {
 			});
 		});
 
-		it("ends a request whose transform had not run", () => {
+		it("drops an update whose transform has not run", () => {
 			withServer({}, (server, world) => {
 				const store = server.platform.dataStores.GetDataStore("Coins");
 				server.spawn(() => store.UpdateAsync("k", () => $tuple(1)));
@@ -237,8 +237,8 @@ export = () => {
 		});
 	});
 
-	describe("a crash at any step", () => {
-		it("can be swept: at each start or resumption of a thread, with all before it done and nothing after", () => {
+	describe("crashAtStep", () => {
+		it("crashes at any chosen start or resumption of a thread, after all earlier steps and before all later ones", () => {
 			const play = (crashAt: number | undefined): { reached: number; steps: number; stored: number } => {
 				let reached = 0;
 				let steps = 0;
@@ -274,8 +274,8 @@ export = () => {
 		});
 	});
 
-	describe("a partition of one server", () => {
-		it("fails its calls as without a network, and no other server's, until it heals", () => {
+	describe("a network partition of one server", () => {
+		it("fails only that server's calls, until it ends", () => {
 			simulate({}, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();
@@ -294,7 +294,7 @@ export = () => {
 			});
 		});
 
-		it("that begins while a call is under way loses its answer, not its write", () => {
+		it("loses the response of a call in flight, but not its write", () => {
 			withServer({}, (server, world) => {
 				const store = server.platform.dataStores.GetDataStore("Coins");
 				thrownBy(

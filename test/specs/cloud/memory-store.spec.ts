@@ -23,8 +23,8 @@ function mapProblem(server: Server, call: (map: HashMap) => unknown): string | u
 
 // MemoryStoreService's hash maps as the emulated cloud shows them.
 export = () => {
-	describe("a hash map", () => {
-		it("is one for all servers, and its values are copies", () => {
+	describe("a MemoryStore hash map", () => {
+		it("is shared by all servers, and stores copies of values", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
 				const value = { list: [1] };
@@ -37,7 +37,7 @@ export = () => {
 			});
 		});
 
-		it("tells by SetAsync whether it overwrote a value", () => {
+		it("returns from SetAsync whether it overwrote a value", () => {
 			withServer({}, (server, world) => {
 				expect(write(server, "k", 1, 10)).to.equal(false);
 				expect(write(server, "k", 2, 10)).to.equal(true);
@@ -46,13 +46,13 @@ export = () => {
 			});
 		});
 
-		it("answers true to every SetAsync where that is not reliable, by switch", () => {
+		it("can be configured to return true from every SetAsync", () => {
 			withServer({ switches: { memorySetTellsCreation: false } }, (server) => {
 				expect(write(server, "k", 1)).to.equal(true);
 			});
 		});
 
-		it("forgets a key when its time is up, counted from its last write and not from reads", () => {
+		it("expires a key counting from its last write, and not from reads", () => {
 			withServer({}, (server, world) => {
 				write(server, "k", 1, 10);
 				world.wait(7);
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("cuts fractions off an expiration, or does not, by switch", () => {
+		it("rounds an expiration down to whole seconds, depending on an emulator setting", () => {
 			for (const memoryWholeSeconds of [true, false]) {
 				withServer({ switches: { memoryWholeSeconds } }, (server, world) => {
 					write(server, "k", 1, 1.9);
@@ -75,14 +75,14 @@ export = () => {
 			}
 		});
 
-		it("takes an expiration of 0 as gone", () => {
+		it("expires a key at once if its expiration is 0", () => {
 			withServer({}, (server) => {
 				write(server, "k", 1, 0);
 				expect(read(server, "k")).to.equal(undefined);
 			});
 		});
 
-		it("removes keys, those that are not there too", () => {
+		it("removes a key, and accepts the removal of a missing one", () => {
 			withServer({}, (server) => {
 				write(server, "k", 1);
 				server.run(() => {
@@ -95,7 +95,7 @@ export = () => {
 	});
 
 	describe("UpdateAsync of a hash map", () => {
-		it("writes what the transform makes of the value, and returns it", () => {
+		it("stores and returns the transform's result", () => {
 			withServer({}, (server) => {
 				const add = (value: unknown) => ((value as number | undefined) ?? 0) + 1;
 				expect(server.run(() => mapOf(server).UpdateAsync("k", add, 60))).to.equal(1);
@@ -131,7 +131,7 @@ export = () => {
 			expectText(problem, "UpdateConflict");
 		});
 
-		it("raises an error of the transform, or cancels, by switch", () => {
+		it("rethrows the transform's error or cancels, depending on an emulator setting", () => {
 			for (const memoryTransformErrorRaises of [true, false]) {
 				withServer({ switches: { memoryTransformErrorRaises } }, (server) => {
 					write(server, "k", 1);
@@ -142,7 +142,7 @@ export = () => {
 			}
 		});
 
-		it("refuses a transform that yields", () => {
+		it("rejects a transform that yields", () => {
 			withServer({}, (server) => {
 				const problem = mapProblem(server, (map) =>
 					map.UpdateAsync("k", () => server.platform.task.wait(1), 60),
@@ -152,7 +152,7 @@ export = () => {
 			});
 		});
 
-		it("fails right after a write that lives for a second only, by switch", () => {
+		it("can be configured to fail right after a write with an expiration of one second", () => {
 			for (const memoryShortLivedUpdateFails of [true, false]) {
 				withServer({ switches: { memoryShortLivedUpdateFails } }, (server, world) => {
 					write(server, "k", 1, 1);
@@ -166,7 +166,7 @@ export = () => {
 	});
 
 	describe("MemoryStore's limits", () => {
-		it("refuse expirations below 0 and over 45 days, long keys, large values and what has no JSON form", () => {
+		it("reject expirations below 0 or over 45 days, long keys, large values and values without a JSON form", () => {
 			withServer({}, (server) => {
 				expectText(
 					mapProblem(server, (map) => map.SetAsync("k", 1, -1)),
@@ -196,7 +196,7 @@ export = () => {
 		});
 
 		// Roblox charges two request units for a MemoryStore update.
-		it("charge a unit a call and two an update, of 1,000 and 120 for each player a minute", () => {
+		it("allow 1,000 units a minute plus 120 for each player, at one unit per call and two per update", () => {
 			const callsUntilThrottled = (call: (map: HashMap) => unknown) => {
 				let accepted = 0;
 				withServer({}, (server, world) => {
@@ -220,7 +220,7 @@ export = () => {
 			expect(callsUntilThrottled((map) => map.UpdateAsync("k", () => 1, 60))).to.equal(560);
 		});
 
-		it("refuse what would hold more than 64 KB and 1.2 KB for each player, until there is room", () => {
+		it("reject writes beyond 64 KB plus 1.2 KB for each player, until space is free", () => {
 			withServer({}, (server, world) => {
 				const value = string.rep("v", 30000);
 				write(server, "a", value, 20);
@@ -236,8 +236,8 @@ export = () => {
 		});
 	});
 
-	describe("what can go wrong with MemoryStore", () => {
-		it("an entry vanishes early", () => {
+	describe("injected MemoryStore faults", () => {
+		it("can remove an entry before it expires", () => {
 			withServer({}, (server, world) => {
 				write(server, "k", 1);
 				write(server, "l", 2);
@@ -247,7 +247,7 @@ export = () => {
 			});
 		});
 
-		it("everything is lost", () => {
+		it("can delete all entries", () => {
 			withServer({}, (server, world) => {
 				write(server, "k", 1);
 				world.services.memory.memory.flush();
@@ -256,7 +256,7 @@ export = () => {
 			});
 		});
 
-		it("one server is cut off, the others are not", () => {
+		it("can disconnect one server without affecting the others", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
 				one.partition("MemoryStore");
@@ -270,7 +270,7 @@ export = () => {
 			});
 		});
 
-		it("the service is down for all, for a while", () => {
+		it("can fail the calls of all servers for a while", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
 				write(one, "k", 1);
@@ -286,7 +286,7 @@ export = () => {
 			});
 		});
 
-		it("a write is made although its caller heard an error, and the Nth write can be singled out", () => {
+		it("can apply a write although its call throws, and can select the Nth write", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "MemoryStore", durableOnly: true, nth: 2, count: 1, effect: "loseAnswer" });
 				write(server, "k", 1);
@@ -300,7 +300,7 @@ export = () => {
 			});
 		});
 
-		it("a read is behind, by fault or by switch", () => {
+		it("can make a read return a stale value, as an emulator setting also can", () => {
 			withServer({}, (server, world) => {
 				write(server, "k", 1);
 				world.wait(10);
@@ -317,7 +317,7 @@ export = () => {
 			});
 		});
 
-		it("a call hangs", () => {
+		it("can make a call hang", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "MemoryStore", effect: "hang" });
 				let answered = false;
@@ -330,7 +330,7 @@ export = () => {
 			});
 		});
 
-		it("an update under way when its server crashes writes nothing later over others", () => {
+		it("do not let a crashed server's update in flight overwrite later writes", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
 				world.faults.add({
@@ -350,7 +350,7 @@ export = () => {
 	});
 
 	describe("MemoryStore in Studio", () => {
-		it("has data of its own", () => {
+		it("keeps its data separate from that of live servers", () => {
 			simulate({}, (world) => {
 				const live = world.startServer();
 				const studio = world.startServer({ isStudio: true });
@@ -361,7 +361,7 @@ export = () => {
 			});
 		});
 
-		it("is refused in an unpublished place", () => {
+		it("fails in an unpublished place", () => {
 			simulate({}, (world) => {
 				const studio = world.startServer({ isStudio: true, published: false });
 				expectText(

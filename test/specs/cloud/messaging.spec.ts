@@ -18,7 +18,7 @@ function publish(server: Server, data: unknown, topic = "news"): void {
 
 // MessagingService as the emulated cloud shows it.
 export = () => {
-	describe("messages", () => {
+	describe("MessagingService messages", () => {
 		it("reach every subscriber of their topic and nobody else", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
@@ -60,7 +60,7 @@ export = () => {
 			});
 		});
 
-		it("carry the time of sending, by the clock and with the precision that the switches say", () => {
+		it("carry the time of sending, with a configurable clock and precision", () => {
 			const sentWith = (switches: { messageSentClock?: "publisher"; messageSentWhole?: boolean }) => {
 				let sent = 0;
 				simulate({ switches, startTime: 1000.25 }, (world) => {
@@ -82,7 +82,7 @@ export = () => {
 			expect(sentWith({ messageSentWhole: true }) % 1).to.equal(0);
 		});
 
-		it("come back to a server that subscribed to its own topic, or do not, by switch", () => {
+		it("reach their own publisher if it has subscribed, depending on an emulator setting", () => {
 			for (const selfDelivery of [true, false]) {
 				simulate({ switches: { selfDelivery } }, (world) => {
 					const [one, two] = [world.startServer(), world.startServer()];
@@ -95,7 +95,7 @@ export = () => {
 			}
 		});
 
-		it("are lost, doubled and late where a fault says so", () => {
+		it("can be dropped, duplicated or delayed by an injected fault", () => {
 			const heardWith = (effect: Fault["effect"], seconds?: number) => {
 				let heard: Array<defined> = [];
 				simulate({}, (world) => {
@@ -129,7 +129,7 @@ export = () => {
 			expect(heardWith(5)).never.to.equal(heardWith(6));
 		});
 
-		it("reach the subscribers although the publisher heard an error", () => {
+		it("can reach the subscribers although PublishAsync threw", () => {
 			withServer({}, (server, world) => {
 				const heard = listen(server);
 				world.faults.add({ service: "Messaging", op: "PublishAsync", effect: "loseAnswer", count: 1 });
@@ -163,7 +163,7 @@ export = () => {
 	});
 
 	describe("subscriptions", () => {
-		it("go on after a callback that throws or yields", () => {
+		it("keep working after a callback throws or yields", () => {
 			simulate({}, (world) => {
 				world.expectThreadErrors.push("broken callback");
 				const server = world.startServer();
@@ -182,7 +182,7 @@ export = () => {
 			});
 		});
 
-		it("end at once when disconnected, for messages under way too", () => {
+		it("end at once when disconnected, even for messages in flight", () => {
 			withServer({}, (server, world) => {
 				let calls = 0;
 				server.run(() => {
@@ -196,7 +196,7 @@ export = () => {
 			});
 		});
 
-		it("hear after a pause of their server what came meanwhile, unless they end first", () => {
+		it("deliver what arrived during a server's freeze afterwards, unless they are disconnected first", () => {
 			for (const ends of [false, true]) {
 				simulate({}, (world) => {
 					const [one, two] = [world.startServer(), world.startServer()];
@@ -230,7 +230,7 @@ export = () => {
 			});
 		});
 
-		it("can be registered although the caller heard an error, and late", () => {
+		it("can take effect although SubscribeAsync threw, or take effect late", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({
 					service: "Messaging",
@@ -251,7 +251,7 @@ export = () => {
 			});
 		});
 
-		it("hang, as publications do, where a fault says so", () => {
+		it("can be made to hang by an injected fault, as PublishAsync can", () => {
 			withServer({}, (server, world) => {
 				world.faults.add({ service: "Messaging", effect: "hang" });
 				let answers = 0;
@@ -270,7 +270,7 @@ export = () => {
 	});
 
 	describe("MessagingService's limits", () => {
-		it("refuse a message over 940 bytes of JSON, or with the switch over 1,024", () => {
+		it("reject a message over 940 bytes of JSON, or over 1,024, depending on an emulator setting", () => {
 			const accepts = (length: number, messageEnvelopeCounts: boolean) => {
 				let accepted = false;
 				withServer({ switches: { messageEnvelopeCounts } }, (server) => {
@@ -285,7 +285,7 @@ export = () => {
 			expect(accepts(936, true)).to.equal(true);
 		});
 
-		it("refuse topics without or with more than 80 characters", () => {
+		it("reject an empty topic, or one with more than 80 characters", () => {
 			withServer({}, (server) => {
 				const problemWith = (topic: string) =>
 					problemOf(server, () => server.platform.messaging.PublishAsync(topic, 1));
@@ -314,7 +314,7 @@ export = () => {
 			});
 		});
 
-		it("lose what a topic receives over its limit, counted by delivery or by message", () => {
+		it("drop the messages over a topic's receive limit, counted by delivery or by message", () => {
 			for (const receivedCountsDeliveries of [true, false]) {
 				simulate({ switches: { receivedCountsDeliveries } }, (world) => {
 					const [one, two] = [world.startServer(), world.startServer()];
@@ -346,7 +346,7 @@ export = () => {
 			});
 		});
 
-		it("lose what the whole experience receives over its limit", () => {
+		it("drop the messages over the experience's receive limit", () => {
 			withServer({}, (server, world) => {
 				server.join(1);
 				let heard = 0;
@@ -361,7 +361,7 @@ export = () => {
 			});
 		});
 
-		it("allow 240 subscribe requests a minute, whether or not they last", () => {
+		it("allow 240 subscribe requests a minute, including those that were disconnected since", () => {
 			withServer({}, (server, world) => {
 				const subscribe = () => server.platform.messaging.SubscribeAsync("news", () => {}).Disconnect();
 				server.run(() => {
@@ -374,7 +374,7 @@ export = () => {
 			});
 		});
 
-		it("are not in force where they are switched off", () => {
+		it("can be turned off in the emulator", () => {
 			withServer({ switches: { limits: false } }, (server, world) => {
 				let heard = 0;
 				server.run(() => {
@@ -388,7 +388,7 @@ export = () => {
 	});
 
 	describe("MessagingService in Studio", () => {
-		it("works with access to API services, or never, by switch, and not in an unpublished place", () => {
+		it("needs a published place and access to API services, and an emulator setting can disable it", () => {
 			const problemWith = (apiAccess: boolean, studioMessaging: boolean, published: boolean) => {
 				let problem: string | undefined;
 				simulate({ switches: { studioMessaging } }, (world) => {

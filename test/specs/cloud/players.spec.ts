@@ -2,7 +2,7 @@ import { simulate, withServer } from "../../../kit/cloud/simulate";
 
 export = () => {
 	describe("players of a server", () => {
-		it("join and leave: PlayerAdded, GetPlayers, PlayerRemoving before the player is gone", () => {
+		it("a join fires PlayerAdded and shows in GetPlayers, and PlayerRemoving fires before the player is gone", () => {
 			withServer({ switches: { deferredSignals: false } }, (server) => {
 				const { players } = server.platform;
 				const seen = new Array<string>();
@@ -41,7 +41,7 @@ export = () => {
 			});
 		});
 
-		it("kick keeps the message and disconnects a moment later; the code after it goes on", () => {
+		it("Kick records its message and disconnects a moment later, so the code after it still runs", () => {
 			withServer({}, (server, world) => {
 				let removed = 0;
 				server.platform.players.PlayerRemoving.Connect(() => (removed += 1));
@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("the same user may be on another server before the first one has said goodbye", () => {
+		it("a user can join another server before the first one has removed them", () => {
 			simulate({}, (world) => {
 				const first = world.startServer();
 				const second = world.startServer();

@@ -29,14 +29,14 @@ export = () => {
 			expect(seen.join(" ")).to.equal("first deferred second");
 		});
 
-		it("ends calls that defer each other without end", () => {
+		it("stops an endless chain of deferred calls", () => {
 			const scheduler = new Scheduler();
 			const again = (): void => scheduler.defer(again);
 			scheduler.at(1, again);
 			expect(pcall(() => scheduler.step())[0]).to.equal(false);
 		});
 
-		it("leaves out an event that was called off", () => {
+		it("skips a cancelled event", () => {
 			const scheduler = new Scheduler();
 			let ran = 0;
 			const event = scheduler.after(1, () => (ran += 1));

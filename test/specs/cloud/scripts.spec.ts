@@ -33,16 +33,16 @@ function survivors(isOwned: boolean) {
 }
 
 export = () => {
-	it("a destroyed script takes its threads, timers and connections with it", () => {
+	it("destroying a script ends its threads, timers and connections", () => {
 		expect(survivors(false)).to.equal("");
 	});
 
-	describe("ownedTasks", () => {
+	describe("the task library whose threads belong to Baton's module", () => {
 		it("starts threads that outlive the calling script", () => {
 			expect(survivors(true)).to.equal("signal message delay defer coroutine spawn close");
 		});
 
-		it("spawns at once, also nested, with all arguments, and returns threads that can be cancelled", () => {
+		it("spawns at once with all arguments, even in nested calls, and returns threads that can be cancelled", () => {
 			withServer({}, (server, world) => {
 				const tasks = ownedTasks(server.task);
 				const heard = new Array<string>();
@@ -59,7 +59,7 @@ export = () => {
 			});
 		});
 
-		it("throws to the caller what the engine refuses, and goes on", () => {
+		it("rethrows the engine's errors to the caller, and keeps working", () => {
 			withServer({}, (server, world) => {
 				const tasks = ownedTasks(server.task);
 				thrownBy(() => tasks.delay("soon" as never, () => {}), "number");

@@ -3,7 +3,7 @@ import { SignalConnection } from "../../../kit/cloud/signal";
 
 export = () => {
 	describe("a service's signal", () => {
-		it("runs each handler in a thread of its own: one that waits or breaks stops no other", () => {
+		it("runs each handler in its own thread, so one that yields or throws stops no other", () => {
 			simulate({}, (world) => {
 				world.expectThreadErrors.push("handler broke");
 				const server = world.startServer();

@@ -6,8 +6,8 @@ interface Saved {
 }
 
 export = () => {
-	describe("speed: an hour of one server", () => {
-		it("with 100 players joining, playing, autosaving every 60 s and leaving, well within the time limit [long]", () => {
+	describe("the emulator's speed", () => {
+		it("an hour of a server with 100 players who autosave every 60 s runs within the spec's time limit [long]", () => {
 			const world = simulate({ profile: "live" }, (running) => {
 				const server = running.startServer();
 				const { task, players, dataStores } = server.platform;

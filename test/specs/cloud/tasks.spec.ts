@@ -92,7 +92,7 @@ export = () => {
 			});
 		});
 
-		it("cancelling a thread that waits for a service leaves its request to land", () => {
+		it("cancelling a thread that waits for a service does not stop its request from being applied", () => {
 			withServer({}, (server, world) => {
 				let answered = false;
 				server.run(() => {
@@ -127,7 +127,7 @@ export = () => {
 	});
 
 	describe("a paused server", () => {
-		it("holds its waits until it goes on, and its wait tells how long it was", () => {
+		it("resumes no task.wait until the pause ends, and task.wait returns the whole time", () => {
 			withServer({}, (server, world) => {
 				let passed = 0;
 				server.spawn(() => (passed = server.platform.task.wait(1)));
@@ -139,7 +139,7 @@ export = () => {
 			});
 		});
 
-		it("does what was held in order", () => {
+		it("runs the delayed work in its original order afterwards", () => {
 			withServer({}, (server, world) => {
 				const seen = new Array<number>();
 				for (const index of [3, 1, 2]) server.platform.task.delay(index, () => seen.push(index));
@@ -172,7 +172,7 @@ export = () => {
 			});
 		});
 
-		it("stops the thread that brought it down, at its next step", () => {
+		it("also stops the thread that caused the crash, at its next step", () => {
 			withServer({}, (server) => {
 				let went = false;
 				server.spawn(() => {
@@ -183,7 +183,7 @@ export = () => {
 			});
 		});
 
-		it("fails a run of it that was under way, and one that comes later", () => {
+		it("fails a server.run that is in progress, and any later one", () => {
 			withServer({}, (server, world) => {
 				world.after(1, () => server.crash());
 				thrownBy(() => server.run(() => server.platform.task.wait(5)), "died");
@@ -192,8 +192,8 @@ export = () => {
 		});
 	});
 
-	describe("running a body on a server", () => {
-		it("returns what it returns and throws what it throws, the same object", () => {
+	describe("server.run", () => {
+		it("returns the function's result, or rethrows the same error object", () => {
 			withServer({}, (server) => {
 				expect(server.run(() => server.platform.task.wait(1) >= 1)).to.equal(true);
 				const thrown = { reason: "mine" };

@@ -4,13 +4,13 @@ import { World } from "../../../kit/cloud/world";
 import { thrownBy } from "../assertions";
 
 export = () => {
-	describe("a world's run", () => {
+	describe("running a spec in the emulator", () => {
 		it("takes no real time: ten virtual minutes pass at once", () => {
 			const world = simulate({}, (running) => running.wait(600));
 			expect(world.now()).to.equal(600);
 		});
 
-		it("frees a forgotten server, although it had a timer and a subscription", () => {
+		it("lets a discarded server be garbage-collected, although it had a timer and a subscription", () => {
 			simulate({}, (world) => {
 				const weak = setmetatable([world.startServer()], { __mode: "v" });
 				weak[0].spawn(() => {
@@ -27,11 +27,11 @@ export = () => {
 			});
 		});
 
-		it("throws the body's error with its traceback", () => {
+		it("rethrows the spec's error with its traceback", () => {
 			thrownBy(() => simulate({}, () => error("the body broke")), "the body broke", "world.spec");
 		});
 
-		it("is not part of a server whose services the body calls itself: its waits and errors stay its own", () => {
+		it("keeps the spec's waits and errors separate from a server whose services it calls directly", () => {
 			thrownBy(
 				() =>
 					withServer({}, (server, world) => {
@@ -46,11 +46,11 @@ export = () => {
 			);
 		});
 
-		it("says so when the body waits for something that never comes", () => {
+		it("fails with a clear error if the spec waits for something that never happens", () => {
 			thrownBy(() => simulate({}, () => coroutine.yield()), "never comes");
 		});
 
-		it("says so when the body outlasts its limit while a server goes on for ever", () => {
+		it("fails with a clear error if the spec exceeds its time limit while a server keeps running", () => {
 			thrownBy(
 				() =>
 					withServer({ maxSeconds: 100 }, (server) => {

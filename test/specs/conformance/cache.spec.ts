@@ -29,8 +29,8 @@ function withOldCopy(options: WorldOptions, body: (store: Store, server: Server,
 }
 
 export = () => {
-	describe("an update that cancels", () => {
-		it("is answered from the server's copy, at once and at no cost [task]", () => {
+	describe("an UpdateAsync whose transform cancels", () => {
+		it("uses the server's read cache, and costs no time or request budget [task]", () => {
 			withOldCopy({}, (store, server, world) => {
 				const [before, since] = [left(server), world.now()];
 				expect(seenBy(store)).to.equal(1);
@@ -39,7 +39,7 @@ export = () => {
 			});
 		});
 
-		it("does not prolong the copy's 4 s [task]", () => {
+		it("does not extend the 4 s for which a value is cached [task]", () => {
 			withOldCopy({}, (store, server) => {
 				server.task.wait(3.9);
 				expect(seenBy(store)).to.equal(1);
@@ -48,7 +48,7 @@ export = () => {
 			});
 		});
 
-		it("sees what a read without the cache has found [task]", () => {
+		it("sees the value that an uncached read has just returned [task]", () => {
 			withOldCopy({}, (store, server) => {
 				store.GetAsync("k", server.platform.uncachedRead);
 				expect(seenBy(store)).to.equal(2);
@@ -67,7 +67,7 @@ export = () => {
 			withOldCopy({ switches: { updateCache: "off" } }, (store) => expect(seenBy(store)).to.equal(2));
 		});
 
-		it("sees the answer that came last, or the newest, by the switch [guess]", () => {
+		it("sees the last response or the newest version, depending on the switch updateCache [guess]", () => {
 			for (const updateCache of ["lateReplaces", "inOrder"] as const) {
 				withOldCopy({ switches: { updateCache } }, (store, server, world) => {
 					world.faults.add({
@@ -86,7 +86,7 @@ export = () => {
 		});
 	});
 
-	it("a lost race costs the time of a write, and another write [task]", () => {
+	it("an UpdateAsync that conflicts with another write costs the time and budget of a second write [task]", () => {
 		for (const strictConflicts of ["measured", false] as const) {
 			withOldCopy({ switches: { strictConflicts } }, (store, server, world) => {
 				const since = world.now();

@@ -10,7 +10,7 @@ function left(world: World, places: ReadonlyArray<readonly [name: string, scope?
 
 // What Roblox erases by itself when somebody asks to be forgotten.
 export = () => {
-	it("a template finds one key by name and scope, with the user id in either [docs: right-to-be-forgotten]", () => {
+	it("an erasure template matches one key, with the user id in its name or scope [docs: right-to-be-forgotten]", () => {
 		simulate({}, (world) => {
 			for (const key of ["Player_7", "Player_77", "7"]) world.store("Pets").set(key, 1);
 			world.store("Pets", "v2").set("Player_7", 1);
@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("a template may name a whole store, or a key of an ordered one [docs: right-to-be-forgotten]", () => {
+	it("an erasure template may name a whole DataStore, or a key of an ordered one [docs: right-to-be-forgotten]", () => {
 		simulate({}, (world) => {
 			world.store("Save_7").set("slot1", 1);
 			world.store("Save_7", "old").set("slot1", 1);

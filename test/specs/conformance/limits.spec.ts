@@ -63,7 +63,7 @@ export = () => {
 		});
 	});
 
-	describe("a server's budget", () => {
+	describe("a server's DataStore request budget", () => {
 		it("begins with 120 reads, 120 writes, 15 ordered writes and 6 lists [task]", () => {
 			withServer({}, (server) => {
 				const kinds = ["StandardRead", "StandardWrite", "OrderedWrite", "StandardList"];
@@ -111,7 +111,7 @@ export = () => {
 		});
 	});
 
-	it("the experience's limits are one for all its servers and Open Cloud [docs: error-codes-and-limits]", () => {
+	it("all servers and Open Cloud share the experience's request limits [docs: error-codes-and-limits]", () => {
 		simulate({ switches: { startupBurst: 600 } }, (world) => {
 			const [one, two] = [world.startServer(), world.startServer()];
 			world.dataStores.budget.spend("StandardWrite", 100);

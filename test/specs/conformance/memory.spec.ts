@@ -18,8 +18,8 @@ function write(server: Server, key: string, bytes: number): string | undefined {
 
 // MemoryStoreService.
 export = () => {
-	describe("sorted maps", () => {
-		it("come by sort key: numbers, strings, then none; equal ones by key [docs: memory-stores/sorted-map]", () => {
+	describe("MemoryStore's sorted maps", () => {
+		it("list items by sort key (numbers, then strings, then none), and ties by key [docs: memory-stores/sorted-map]", () => {
 			withServer({}, (server) => {
 				const map = server.memoryStores.GetSortedMap("scores");
 				server.run(() => {
@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("a range costs a unit for each item [docs: memory-stores]", () => {
+		it("reading a range costs one request unit for each item [docs: memory-stores]", () => {
 			withServer({}, (server, world) => {
 				const map = server.memoryStores.GetSortedMap("scores");
 				server.run(() => {
@@ -76,8 +76,8 @@ export = () => {
 		});
 	});
 
-	describe("the experience's quotas", () => {
-		it("are one for all servers: 1,000 request units a minute and 120 for each player [docs: memory-stores]", () => {
+	describe("the experience's MemoryStore quotas", () => {
+		it("allow all servers together 1,000 request units a minute, plus 120 for each player [docs: memory-stores]", () => {
 			simulate({}, (world) => {
 				const servers = [world.startServer(), world.startServer()];
 				servers[0].join(1);
@@ -97,7 +97,7 @@ export = () => {
 			});
 		});
 
-		it("64 KB and 1.2 KB for each player: more is refused, smaller values are taken [docs: memory-stores]", () => {
+		it("reject writes beyond 64 KB plus 1.2 KB for each player, but accept smaller values [docs: memory-stores]", () => {
 			simulate({}, (world) => {
 				const [one, two] = [world.startServer(), world.startServer()];
 				expect(write(one, "a", 32000)).to.equal(undefined);
@@ -111,7 +111,7 @@ export = () => {
 			});
 		});
 
-		it("the quota of memory stays when players leave, for days [docs: memory-stores]", () => {
+		it("keep their size in bytes for days after players leave [docs: memory-stores]", () => {
 			withServer({}, (server, world) => {
 				const players = [1, 2, 3, 4].map((userId) => server.join(userId));
 				world.wait(60);

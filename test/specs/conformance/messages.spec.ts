@@ -9,14 +9,14 @@ function publish(server: Server, message: unknown, topic = "news"): string | und
 
 // MessagingService.
 export = () => {
-	it("a plain string may have 1,024 bytes [live]", () => {
+	it("MessagingService accepts a string of up to 1,024 bytes [live]", () => {
 		withServer({}, (server) => {
 			expect(publish(server, string.rep("x", 1024))).to.equal(undefined);
 			expectText(publish(server, string.rep("x", 1025)), "exceeded 1kb");
 		});
 	});
 
-	it("anything else may have 940 bytes of JSON [live]", () => {
+	it("MessagingService accepts any other message of up to 940 bytes as JSON [live]", () => {
 		withServer({}, (server) => {
 			expect(publish(server, { s: string.rep("x", 932) })).to.equal(undefined);
 			expectText(publish(server, { s: string.rep("x", 933) }), "exceeded 1kb");
@@ -30,7 +30,7 @@ export = () => {
 		});
 	});
 
-	it("Sent is in seconds, with milliseconds [live]", () => {
+	it("a message's field Sent is in seconds, with millisecond precision [live]", () => {
 		withServer({ startTime: 1000000 }, (server, world) => {
 			const times = new Array<number>();
 			server.run(() => server.platform.messaging.SubscribeAsync("news", ({ Sent }) => times.push(Sent)));

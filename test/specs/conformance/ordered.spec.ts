@@ -39,7 +39,7 @@ export = () => {
 		});
 	});
 
-	it("hold whole numbers only; a remove is final [docs: OrderedDataStore]", () => {
+	it("an OrderedDataStore holds only integers, and its removals are permanent [docs: OrderedDataStore]", () => {
 		withServer({}, (server) => {
 			const board = server.dataStores.GetOrderedDataStore("Board");
 			server.run(() => {

@@ -14,7 +14,7 @@ function fill(world: World) {
 
 export = () => {
 	describe("ListKeysAsync without removed keys", () => {
-		it("looks at 512 keys a request, so pages may be empty [docs: DataStore]", () => {
+		it("scans 512 keys per request, so a page may be empty [docs: DataStore]", () => {
 			onServer({}, (store, _, world) => {
 				fill(world);
 				const pages = store.ListKeysAsync("k", 0, "", true);
@@ -27,7 +27,7 @@ export = () => {
 			});
 		});
 
-		it("no longer meets them after 30 days [docs: GlobalDataStore]", () => {
+		it("no longer scans a key 30 days after its removal [docs: GlobalDataStore]", () => {
 			onServer({ maxSeconds: math.huge }, (store, _, world) => {
 				fill(world);
 				world.wait(30 * 86400);
@@ -36,7 +36,7 @@ export = () => {
 		});
 	});
 
-	it("a key of a hash map takes 5,000 writes and 15,000 reads a minute; an update is both [docs: memory-stores] [long]", () => {
+	it("a hash map's key allows 5,000 writes and 15,000 reads a minute, and an update counts as both [docs: memory-stores] [long]", () => {
 		onServer({ switches: { otherPlayers: 1000 } }, (_, server, world) => {
 			const map = server.memoryStores.GetHashMap("map");
 			const refused = (times: number, call: () => unknown) => {

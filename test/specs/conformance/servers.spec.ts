@@ -39,7 +39,7 @@ export = () => {
 		});
 	});
 
-	it("typeof knows enum items [docs: RobloxGlobals]", () => {
+	it("typeof recognizes enum items [docs: RobloxGlobals]", () => {
 		expect(typeOf(Enum.SortDirection.Ascending)).to.equal("EnumItem");
 		expect(Enum.SortDirection.Ascending.EnumType).to.equal(Enum.SortDirection);
 	});

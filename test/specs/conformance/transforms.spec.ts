@@ -9,7 +9,7 @@ export = () => {
 			["text", "broke"],
 			["a table", { broke: true }],
 		] as const) {
-			it(`a transform that throws ${what} answers nil, nil: it ran once, nothing was written [live]`, () => {
+			it(`returns nil, nil if the transform throws ${what}, without a retry or a write [live]`, () => {
 				onServer({}, (store, _server, world) => {
 					world.expectThreadErrors.push("Transform function error");
 					world.store("Coins").set("k", { coins: 1 });
@@ -28,7 +28,7 @@ export = () => {
 			});
 		}
 
-		it("a transform that yields answers nil, nil: it ran once, nothing was written then or later [live]", () => {
+		it("returns nil, nil if the transform yields, without a retry or a later write [live]", () => {
 			onServer({}, (store, server, world) => {
 				world.expectThreadErrors.push("Transform function error");
 				let runs = 0;

@@ -42,7 +42,7 @@ export = () => {
 		for (const value of [0.1, 1 / 3, 2 ** 53 + 2, 1e300, 5e-324]) expect(roundTrip(value)).to.equal(value);
 	});
 
-	it("{1, 2, x = 3} keeps {1, 2} [live]", () => {
+	it("a DataStore stores {1, 2, x = 3} as {1, 2} [live]", () => {
 		const mixed: Table = new Map<unknown, unknown>([
 			[1, 1],
 			[2, 2],
@@ -54,7 +54,7 @@ export = () => {
 		expect(sizeOf(back)).to.equal(2);
 	});
 
-	it("{[1] = 1, [3] = 3} keeps [1] [live]", () => {
+	it("a DataStore keeps only [1] of {[1] = 1, [3] = 3} [live]", () => {
 		const back = roundTrip(
 			new Map([
 				[1, 1],
@@ -65,13 +65,13 @@ export = () => {
 		expect(sizeOf(back)).to.equal(1);
 	});
 
-	it('key 2.5 becomes "2" [live]', () => {
+	it('a DataStore stores the table key 2.5 as "2" [live]', () => {
 		const back = roundTrip(new Map([[2.5, 1]])) as Table;
 		expect(back.get("2")).to.equal(1);
 		expect(sizeOf(back)).to.equal(1);
 	});
 
-	it("a boolean key fails [live]", () => {
+	it("a DataStore rejects a table with a boolean key [live]", () => {
 		onServer({}, (store, _server, world) => {
 			const odd = new Map([[true, 1]]);
 			thrownBy(() => store.UpdateAsync("k", () => $tuple({ odd })), "Invalid table key type used");

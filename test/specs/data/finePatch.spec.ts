@@ -38,7 +38,7 @@ export = () => {
 	}
 
 	for (const [name, { start, change, bytes }] of shapes) {
-		it(`${name}: the patch fits each of up to four bases, and follows the size of the changes`, () => {
+		it(`${name}: a patch applies to each of up to four older versions, and grows only with the changes`, () => {
 			for (const seed of $range(1, HISTORIES)) {
 				const random = new SeededRandom(seed);
 				let now = { coins: 0, value: start(random) };
@@ -66,14 +66,14 @@ export = () => {
 	const pets = listOf(200, () => petOf(random));
 	const text = listOf(5000, () => "%08x".format(random.integer(0, 2 ** 31))).join("");
 
-	it("a sorted list takes a few bytes an element, also with changed elements in it", () => {
+	it("the patch for sorting a list takes a few bytes per element, even if some elements changed", () => {
 		const sorted = pets
 			.map((pet, index) => (index % 20 === 0 ? { ...pet, level: 9 } : pet))
 			.sort((a, b) => a.id < b.id);
 		expect(check(sorted, [pets]) < 1000).to.equal(true);
 	});
 
-	it("a field that ticks in every element is all that the patch has, also after a removal", () => {
+	it("if one field changes in every element, the patch holds only that field, even after a removal", () => {
 		const ticked = pets.map((pet) => ({ ...pet, level: pet.level + 5 }));
 		ticked.remove(50);
 		expect(check(ticked, [pets]) < 200 * 13).to.equal(true);
@@ -88,7 +88,7 @@ export = () => {
 		expect(check(edited, [text]) < 2500).to.equal(true);
 	});
 
-	it("a patch that goes on from the one before stays right through sorts, ticks and changes of type [long]", () => {
+	it("a patch that is built from the previous patch stays correct through sorts, edits and changes of type [long]", () => {
 		const turns: Array<(list: typeof pets) => typeof pets> = [
 			(list) => [...list].sort((a, b) => a.id < b.id),
 			(list) => list.map((pet) => ({ ...pet, level: pet.level + 1 })),
@@ -109,13 +109,13 @@ export = () => {
 		}
 	});
 
-	it("large parts of a text that are cut or moved take a few bytes", () => {
+	it("the patch for cutting or moving a large part of a string takes a few bytes", () => {
 		expect(check(text.sub(30000, 39000) + text.sub(10, 9000) + text.sub(15000, 20000), [text]) < 100).to.equal(
 			true,
 		);
 	});
 
-	it("small changes stay in form 1, which older servers read", () => {
+	it("small changes use the first patch format, which older servers can read", () => {
 		const base = { name: "Ann", pets };
 		const appended = { name: "Anna", pets: [...pets, ...listOf(10, () => petOf(random))] };
 		const fed = { ...base, pets: pets.map((pet, index) => (index === 7 ? { ...pet, level: 9 } : pet)) };
@@ -132,7 +132,7 @@ export = () => {
 		expect(patchOf(data, [copyThroughJson(data), copyThroughJson(data)])).to.equal(undefined);
 	});
 
-	it("bases that differ only in a number's last digit, or in their type, all become the data", () => {
+	it("one patch is correct for older versions that differ only in a number's last digit or in a type", () => {
 		const now = [0.3, ...pets, 2];
 		check(now, [
 			[0.3, ...pets, 1],
@@ -141,7 +141,7 @@ export = () => {
 		check(now, [pets, false, [], text, { a: 1 }]);
 	});
 
-	it("a patch for other data, or of an unknown kind, throws", () => {
+	it("applying a patch to the wrong data, or a patch of an unknown kind, throws", () => {
 		const refuses = (base: defined, patch?: Patch) => thrownBy(() => patched(base, patch!), "other data");
 		const rest = pets.filter((_, index) => index > 0);
 		refuses(rest, patchOf(rest, [pets]));

@@ -102,7 +102,7 @@ export = () => {
 		});
 	});
 
-	it("one draft can be folded again and again", () => {
+	it("one draft can be converted to frozen data repeatedly", () => {
 		const [validator, sources] = [new Validator(), new WeakMap<object, object>()];
 		let data: object = table.freeze({});
 		const live = draftOf(data, sources);

@@ -43,7 +43,7 @@ const stored = (patch: Patch) => copyThroughJson(patch);
 
 // Tails 1.4.
 export = () => {
-	it("a patch turns every version that a record may hold into the data of now [long]", () => {
+	it("a patch turns every version that the record may hold into the current data [long]", () => {
 		const random = new SeededRandom(7);
 		for (let history = 0; history < 3000; history++) {
 			const versions: Array<defined> = [valueOf(random, 3)];
@@ -65,7 +65,7 @@ export = () => {
 		}
 	});
 
-	it("a patch of admitted updates, made from the last patch, is right, too [long]", () => {
+	it("a patch that is built from the previous patch is correct after random validated updates [long]", () => {
 		const random = new SeededRandom(11);
 		for (let history = 0; history < 3000; history++) {
 			const validator = new Validator();
@@ -89,7 +89,7 @@ export = () => {
 		}
 	});
 
-	it("a patch has only what differs, also where a list has lost an element and got one", () => {
+	it("a patch holds only the differences, even if a list has both lost and gained an element", () => {
 		const things = ["sword", "shield", "bow", "hat"].map((kind) => ({ kind, level: 1 }));
 		const before = { coins: 5, name: "Ann", stats: { kills: 1, deaths: 2 }, things };
 		const now = {
@@ -112,7 +112,7 @@ export = () => {
 		expect(sameData(patch, [[{ I: [7] }, [1, 1]], true])).to.equal(true);
 	});
 
-	it("a value that was changed and changed back is in the patch while a save with the other one is under way", () => {
+	it("a patch includes a value that was changed back while a save with the changed value is in flight", () => {
 		const first = { coins: 1, gems: 1 };
 		const second = { ...first, coins: 2 };
 		const now = { ...second, coins: 1 };

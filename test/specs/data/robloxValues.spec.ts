@@ -7,7 +7,7 @@ import { playWith } from "../game";
 const dateOf = (millis: number): DateTime => DateTime.fromUnixTimestampMillis(millis);
 
 export = () => {
-	it("each kind has its stored form, and comes back equal", () => {
+	it("toStored gives each Roblox type its expected string, and fromStored returns an equal value", () => {
 		const forms: Array<[RobloxValue | UDim | UDim2, string]> = [
 			[new Vector2(0.1, -2), "Vector2 0.1 -2"],
 			[new Vector3(1, 2.5, 1e20), "Vector3 1 2.5 1e+20"],
@@ -28,7 +28,7 @@ export = () => {
 		}
 	});
 
-	it("random values come back equal, and right angles are short", () => {
+	it("random Roblox values survive toStored and fromStored, and right angles get a short string", () => {
 		const random = new SeededRandom(1);
 		const any = (): number => (random.fraction() - 0.5) * 10 ** math.floor(random.fraction() * 16 - 8);
 		for (const _ of $range(1, 300)) {
@@ -43,7 +43,7 @@ export = () => {
 		}
 	});
 
-	it("anything else is refused", () => {
+	it("toStored and fromStored reject unsupported values", () => {
 		for (const value of [5, "Vector3 1 2 3", {}, new NumberRange(1, 2)])
 			thrownBy(() => toStored(value as never), "toStored takes a Vector2");
 		thrownBy(() => toStored(undefined as never), "not nil");
@@ -62,7 +62,7 @@ export = () => {
 			thrownBy(() => fromStored(text as never), "takes a string that toStored made");
 	});
 
-	it("is stored as any text, and the refusal of a raw value names it", () => {
+	it("a profile saves the result of toStored, and the error for a raw Vector3 suggests toStored", () => {
 		playWith({ driver: { defaults: { at: toStored(Vector3.zero) } }, attach: false }, (lobby) => {
 			const profile = lobby.load();
 			const at = new Vector3(0.1, 0.2, 0.3);

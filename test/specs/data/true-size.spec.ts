@@ -24,7 +24,7 @@ function withDriver(body: (driver: DataDriver<{ coins: number; plot: Plot }>, wo
 }
 
 export = () => {
-	it("measures only above the bound, and again only when what was added may not fit", () =>
+	it("validation encodes data as JSON only if its estimated size may exceed the limit", () =>
 		simulate({}, (world) => {
 			const { http } = world.startServer().platform;
 			let measured = 0;
@@ -44,7 +44,7 @@ export = () => {
 			must(measured < 30, `measured ${measured} times`);
 		}));
 
-	it("lets edit store a plot of 1 MB [long]", () =>
+	it("edit accepts a building plot whose JSON takes 1 MB [long]", () =>
 		withDriver((driver) => {
 			const profile = driver.load("a").unwrap();
 			profile.update((data) => ({ ...data, plot: plotOf(48_000) })).unwrap();
@@ -53,7 +53,7 @@ export = () => {
 			same(driver.load("a").unwrap().data.plot.size(), 48_000, "blocks");
 		}));
 
-	it("lets two players with half a plot each trade [long]", () =>
+	it("two players who each have half of a 1 MB building plot can trade [long]", () =>
 		withDriver((driver) => {
 			const [a, b] = ["a", "b"].map((key) => driver.load(key).unwrap());
 			for (const profile of [a, b]) profile.update((data) => ({ ...data, plot: plotOf(24_000) })).unwrap();
@@ -64,7 +64,7 @@ export = () => {
 			same(traded.unwrap(), "committed", "the trade");
 		}));
 
-	it("sends a message of 1 KB, and none above 4 KB", () =>
+	it("a message of 1 KB is sent, and one above 4 KB is rejected", () =>
 		withDriver((driver) => {
 			const build = driver.message("build", (data, plot: Plot) => ({ ...data, plot }));
 			for (let count = 0; count < 10; count++) build.send("a", plotOf(50)).unwrap();
@@ -75,7 +75,7 @@ export = () => {
 		["a plot", () => plotOf(48_000)],
 		["nearly 4 MB", () => "x".rep(4_190_000)],
 	] as const) {
-		it(`lets the drop-in load and save ${what} [long]`, () =>
+		it(`the drop-in loads and saves ${what} [long]`, () =>
 			simulate({}, (world) => {
 				const record = {
 					Data: { coins: 0, odd: odd() },

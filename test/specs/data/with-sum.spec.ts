@@ -2,7 +2,7 @@ import { Validator } from "../../../src/data/check/storable";
 import { same, textOf } from "../assertions";
 
 export = () => {
-	it("a sum has the data and the size that the walk of an update gives", () => {
+	it("the fast path of increment gives the same data and size as a full validation", () => {
 		const validator = new Validator();
 		let data = { coins: 0, pets: [{ level: 1 }] };
 		validator.validate(data);
@@ -15,7 +15,7 @@ export = () => {
 		}
 	});
 
-	it("no sum is made of unknown data, beyond the limit, or beside buffers", () => {
+	it("the fast path of increment is not used for unvalidated data, near the size limit, or with buffers", () => {
 		const [validator, data] = [new Validator(20), { coins: 0 }];
 		same(validator.withSum(data, "coins", 1), undefined, "the sum of unknown data");
 		validator.validate(data);
@@ -26,7 +26,7 @@ export = () => {
 		same(other.withSum(withBuffer, "coins", 1), undefined, "the sum beside a buffer");
 	});
 
-	it("an update of a list is refused for a gap or another key, wherever that is", () => {
+	it("an update is rejected if a list has a gap or an extra key, at any position", () => {
 		const validator = new Validator();
 		const data = { list: [1, 2, 3, 4, 5, 6, 7, 8] };
 		validator.validate(data);

@@ -83,7 +83,7 @@ function firstBroken(boot: Boot): ChaosReport {
 
 export = () => {
 	describe("chaos", () => {
-		it("finds two steps that a fault comes between, and tells no more than needed", () => {
+		it("finds a transfer in two writes that a fault can split, and shrinks the report to three events", () => {
 			const found = firstBroken(inTwoSteps);
 			const { report } = shrink(
 				found,
@@ -97,7 +97,7 @@ export = () => {
 			expectText(report.story().join("\n"), 'hears: Move("moved", ');
 		});
 
-		it("finds nothing where all is one step", () => {
+		it("reports no failure for a transfer in one atomic write", () => {
 			for (let seed = 1; seed <= 12; seed++)
 				expect(playChaos(seed, NOTHING, inOneStep).failure).to.equal(undefined);
 		});
@@ -109,7 +109,7 @@ export = () => {
 			expect(play(3).trace() === play(4).trace()).to.equal(false);
 		});
 
-		it("lets a rule look at what players have heard", () => {
+		it("lets a rule read the remote events that players have received", () => {
 			const rules = {
 				"everybody is told": (calm: Calm) =>
 					calm.same("told", calm.heard("Move")[0].args, ["moved", calm.heard("Move")[0].userId]),
@@ -122,7 +122,7 @@ export = () => {
 			expect(failure).to.equal(undefined);
 		});
 
-		it("tells an error of a script that nothing has provoked", () => {
+		it("reports a script's error that no injected fault has caused", () => {
 			const boot = gameOf(
 				moving,
 				() => {},
@@ -133,7 +133,7 @@ export = () => {
 			expect(injections.size()).to.equal(0);
 		});
 
-		it("has whoever was named as a friend take part, also one who never came", () => {
+		it("includes every user that friend() returned in the final check, even one who never joined", () => {
 			const named = new Set<number>();
 			const actions = {
 				name: (player: ChaosPlayer) => {
@@ -150,7 +150,7 @@ export = () => {
 			expect(failure).to.equal(undefined);
 		});
 
-		it("tells of an event that the game does not have", () => {
+		it("reports a remote event that the game does not have", () => {
 			const missing = 'the game has no RemoteEvent "Move"';
 			const boot: Boot = (server, options) => ({
 				...gameOf(moving, () => {})(server, options),
@@ -168,7 +168,7 @@ export = () => {
 			expectText(firstBroken(unheard).failure, "everybody is told", missing);
 		});
 
-		it("hears what was sent, although a server crashed before it had the event", () => {
+		it("still lists the received events if one server crashed before it created the remote", () => {
 			const rules = { "everybody is told": (calm: Calm) => !calm.heard("Move").isEmpty() };
 			let servers = 0;
 			const boot: Boot = (server, options) => {
@@ -200,7 +200,7 @@ export = () => {
 				expect(holds(playChaos(seed, NOTHING, boot).story().join("\n"), "is here already")).to.equal(false);
 		});
 
-		it("tells no kick of a player who is leaving anyway", () => {
+		it("does not report the kick of a player who is already leaving", () => {
 			const storyOf = (event: "PlayerAdded" | "PlayerRemoving"): string => {
 				const kickAll = ({ platform }: Server) =>
 					platform.players[event].Connect((player) => player.Kick("bye"));
@@ -212,7 +212,7 @@ export = () => {
 			expect(storyOf("PlayerRemoving").match("the game kicks[^\n]*")[0]).to.equal(undefined);
 		});
 
-		it("tells whether a game loads its players", () => {
+		it("detects whether a game loads its players' data", () => {
 			const idle = { actions: {}, rules: {} };
 			const useOf = (chaos: Chaos, keyOf: (userId: number) => string) => {
 				const boot = gameOf(
@@ -232,7 +232,7 @@ export = () => {
 			expect(playChaos(1, NOTHING, inOneStep).dataUse).to.equal("stores");
 		});
 
-		it("shows nothing of what Baton keeps for itself, and names its exceptions [long]", () => {
+		it("hides Baton's internal keys from the report, and lists exceptions to the crash guarantee [long]", () => {
 			const boot = gameOf(
 				{ actions: {}, rules: {} },
 				() => {},
@@ -257,7 +257,7 @@ export = () => {
 			expectText(exceptions.join("\n"), "just after Baton had failed to write");
 		});
 
-		it("takes no order of keys for a change, and names the paths of real ones", () => {
+		it("ignores the order of keys when it compares data, and prints the paths of real changes", () => {
 			const forwards: Record<string, number> = {};
 			const backwards: Record<string, number> = {};
 			for (const index of $range(1, 40)) {
@@ -269,7 +269,7 @@ export = () => {
 			expect(changesOf({ bag: forwards }, { bag: { ...backwards, item9: 0 } })).to.equal("bag.item9 9 → 0");
 		});
 
-		it("compares all of two long values", () => {
+		it("compares long values in full", () => {
 			const long = "x".rep(100);
 			const rules = { "is the same": (calm: Calm) => calm.same("list", [long, 1], [long, 2]) };
 			expectText(
@@ -282,12 +282,12 @@ export = () => {
 			);
 		});
 
-		it("tells a module without actions what it has to give", () => {
+		it("explains what to export if the chaos module has no actions", () => {
 			const boot = gameOf({ rules: {} } as unknown as Chaos, () => {});
 			expectText(playChaos(1, NOTHING, boot).failure, 'a table with "actions" and "rules"');
 		});
 
-		it("tells of a rule that throws, of players who are turned away and of purchases that are never granted", () => {
+		it("reports a rule that throws, players who cannot join, and purchases that are never granted", () => {
 			const rules = { "coins are counted": () => error("there are no coins") };
 			const broken = playChaos(
 				1,

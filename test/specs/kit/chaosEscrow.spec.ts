@@ -77,7 +77,7 @@ function bankGame(delay: number): Boot {
 
 export = () => {
 	describe("chaos and escrows", () => {
-		it("takes the game's data out of a record with an open request", () => {
+		it("chaos extracts the game's data from a record with an open request", () => {
 			const requests = { id: { Name: "buy", Key: "Stall", Order: 1 } };
 			for (const data of [{ coins: 1 }, { coins: 1, CKEscrow: "the game's" }, ["a", "list"]]) {
 				expect(textOf(dataIn({ Data: withRequests(data, requests), Meta: {} }))).to.equal(textOf(data));
@@ -85,7 +85,7 @@ export = () => {
 			}
 		});
 
-		it("lets players stay until slow successors have settled, and tells only of the game's data [long]", () => {
+		it("chaos waits until slow escrow requests are settled, and reports only the game's data [long]", () => {
 			const stories = [1, 2, 3].map((seed) => {
 				const report = playChaos(seed, NOTHING, bankGame(SLOW_SECONDS));
 				expect(report.failure).to.equal(undefined);
@@ -95,7 +95,7 @@ export = () => {
 			expect(holds(stories.join("\n"), "CKEscrow")).to.equal(false);
 		});
 
-		it("names a request that the game never settles [long]", () => {
+		it("chaos reports a request that the game never settles [long]", () => {
 			const { failure = "" } = playChaos(1, NOTHING, bankGame(1e6));
 			expectText(failure, "every escrow request is settled in the end", '"withdraw" of Players/Player_');
 		});

@@ -70,8 +70,8 @@ function figuresOf(seed: number, boot: Boot): Figures {
 }
 
 export = () => {
-	describe("the tally of chaos", () => {
-		it("counts each gift, each that is torn, and the play that a crash has cost", () => {
+	describe("the summary of a chaos run", () => {
+		it("counts transfers, half-saved transfers, and the progress that a crash has lost", () => {
 			let [gifts, lost] = [0, 0];
 			for (const seed of $range(1, 12)) {
 				const { boot, truth } = giftGame((userId) => userId === 1);
@@ -84,7 +84,7 @@ export = () => {
 			expect(gifts > 20 && lost > 1).to.equal(true);
 		});
 
-		it("counts a gift beside income, and no purchase as one", () => {
+		it("detects a transfer while players also earn coins, and does not count a purchase as one", () => {
 			let [gifts, counted] = [0, 0];
 			for (const seed of $range(1, 6)) {
 				const boot = gameOf(({ platform }) => {
@@ -117,7 +117,7 @@ export = () => {
 			expect(counted).to.be.near(gifts * 0.95, gifts * 0.05);
 		});
 
-		it("counts no gift as torn that is kept or lost whole, and no loss where there is none", () => {
+		it("does not count a fully saved or fully lost transfer as half-saved, and reports no false loss", () => {
 			let hit = 0;
 			for (const seed of $range(1, 12)) {
 				expect(figuresOf(seed, giftGame(() => false).boot).felt!.torn).to.equal(0);
@@ -129,7 +129,7 @@ export = () => {
 			expect(hit > 0).to.equal(true);
 		});
 
-		it("tells of a dataOf that never gives data [long]", () => {
+		it("reports a dataOf that never returns data [long]", () => {
 			const failureOf = (dataOf: (server: Server) => unknown): string | undefined => {
 				const boot = gameOf((server) => ({ dataOf: () => dataOf(server) as object }));
 				return playChaos(1, NOTHING, boot).failure;
@@ -156,7 +156,7 @@ export = () => {
 			expect(kicksOf("PlayerRemoving")).to.equal(0);
 		});
 
-		it("tells and counts an action that calls no remote", () => {
+		it("logs and counts an action that calls no remote", () => {
 			let count = 0;
 			const boot = gameOf(() => ({ actions: { trade: () => (count += 1) } }));
 			const report = playChaos(1, NOTHING, boot);

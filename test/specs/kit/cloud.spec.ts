@@ -24,8 +24,8 @@ function startTwo() {
 }
 
 export = () => {
-	describe("a cloud in a spec", () => {
-		it("resumes a run that only reads from the cache, although no timer is pending", () => {
+	describe("the kit's Cloud", () => {
+		it("finishes a server.run that only reads from the DataStore cache, although no timer is pending", () => {
 			const cloud = new Cloud();
 			const server = cloud.startServer({ scripts: false });
 			cloud.store("Coins").set("k", 1);
@@ -49,7 +49,7 @@ export = () => {
 			expect(ann.isPlaying()).to.equal(false);
 		});
 
-		it("goes on while a spec waits in another way", () => {
+		it("keeps running while a spec waits with task.wait", () => {
 			const { cloud, first } = startTwo();
 			first.server.join(1);
 			task.wait(30);
@@ -58,7 +58,7 @@ export = () => {
 			expect(cloud.store("PlayerData").get("Player_1")).to.be.ok();
 		});
 
-		it("crashes a server at a write, which is stored", () => {
+		it("crashAtWrite crashes the server after the write is stored", () => {
 			const { cloud, first } = startTwo();
 			first.server.crashAtWrite();
 			const ann = first.server.join(1);
@@ -69,7 +69,7 @@ export = () => {
 			thrownBy(() => first.server.join(2), "is gone");
 		});
 
-		it("does not count Baton's check-ins as writes", () => {
+		it("crashAtWrite does not count Baton's periodic writes to its list of servers", () => {
 			const { cloud, first } = startTwo();
 			cloud.wait(1);
 			first.server.crashAtWrite();
@@ -77,7 +77,7 @@ export = () => {
 			expect(first.server.isRunning()).to.equal(true);
 		});
 
-		it("fails a service for a while", () => {
+		it("cloud.fail makes a service fail for the given time", () => {
 			const { cloud, first } = startTwo();
 			cloud.fail("DataStore", 30);
 			first.server.join(1);

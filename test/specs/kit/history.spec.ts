@@ -28,7 +28,7 @@ function isGift(one: Step, other: Step): boolean {
 }
 
 export = () => {
-	describe("the history of a player's data", () => {
+	describe("the history with which chaos measures lost progress", () => {
 		const states = [
 			{ coins: 1, pets: [] },
 			{ coins: 2, pets: [] },
@@ -42,12 +42,12 @@ export = () => {
 			expect(since.join(" ")).to.equal("1 3 3 4 none");
 		});
 
-		it("judges by the other fields if a join has changed one", () => {
+		it("uses the other fields to find a loss if a join has changed one field", () => {
 			expect(play(states, { coins: 52, pets: [{ name: "Rex" }] }).history.lostSince()).to.equal(3);
 			expect(play(states, { coins: 54, pets: [{ name: "Tom" }] }).history.lostSince()).to.equal(undefined);
 		});
 
-		it("takes no income that came between two looks for a loss", () => {
+		it("does not report a loss for coins that were earned between two samples", () => {
 			const coins = [100, 101, 102, 103, 104, 105, 101, 102].map((each) => ({ coins: each }));
 			expect(play(coins, { coins: 103 }).history.lostSince()).to.equal(undefined);
 			expect(play(coins, { coins: 104 }).history.lostSince()).to.equal(5);
@@ -58,7 +58,7 @@ export = () => {
 			expect(history.lostSince()).to.equal(undefined);
 		});
 
-		it("follows a table that is changed in place, and takes NaN and buffers for unchanged", () => {
+		it("tracks a table that is changed in place, and sees no change in a NaN or an equal buffer", () => {
 			const data = { bag: { swords: 1 }, odd: 0 / 0, bytes: buffer.create(2) };
 			const history = new History(data);
 			expect(history.note(data, 1).size()).to.equal(0);
@@ -67,7 +67,7 @@ export = () => {
 			expect(history.note(data, 2).size()).to.equal(2);
 		});
 
-		it("says of a change that was taken back neither that it was lost nor that it was kept", () => {
+		it("counts a change that the game has reverted as neither lost nor kept", () => {
 			const coins = [100, 90, 100, 80].map((each) => ({ coins: each }));
 			const fatesOf = (loaded: number): string => {
 				const { history, changes } = play(coins, { coins: loaded });
@@ -78,13 +78,13 @@ export = () => {
 			expect(fatesOf(7)).to.equal("? ? ?");
 		});
 
-		it("refuses a table that contains itself", () => {
+		it("rejects a table that contains itself", () => {
 			const profile: { owner?: object } = {};
 			profile.owner = profile;
 			thrownBy(() => new History(profile), "contains itself");
 		});
 
-		it("sees through the income of both, of one, and of a bystander", () => {
+		it("detects a transfer while one player, both, or a third one also earn coins", () => {
 			const by = (...amounts: Array<number>) => amounts.map((coins): Step => [{ coins: 0 }, { coins }]);
 			expect(giftsIn(by(-9, 11), by(1, 1))).to.equal("0-1");
 			expect(giftsIn(by(1), by(3), by(-9, 13), by(13, -10))).to.equal("0-1 0-1");
@@ -94,7 +94,7 @@ export = () => {
 			expect(giftsIn(by(1), by(5), by(-4, 5), by(-6, 1), by(-10, 9))).to.equal("");
 		});
 
-		it("takes for a gift only what one player loses and another gains", () => {
+		it("counts a transfer only if one player loses what another gains", () => {
 			const coins = (before: number, after: number) => [{ coins: before }, { coins: after }] as const;
 			expect(isGift(coins(100, 70), coins(0, 30))).to.equal(true);
 			expect(isGift(coins(100, 70), coins(0, 1))).to.equal(false);

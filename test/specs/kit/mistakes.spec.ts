@@ -25,7 +25,7 @@ function start() {
 }
 
 export = () => {
-	describe("a service name", () => {
+	describe("a service name passed to the kit", () => {
 		it("that is unknown warns once, with the spec's line and the valid names", () => {
 			const { cloud, server } = start();
 			const service = "DataStoreService" as ServiceName;
@@ -66,7 +66,7 @@ export = () => {
 		});
 	});
 
-	describe("a dot instead of a colon", () => {
+	describe("calling a kit method with a dot instead of a colon", () => {
 		it("is named in the error, at the spec's line, and causes no other warning", () => {
 			const { cloud, server } = start();
 			const ann = server.join(1);
@@ -102,11 +102,11 @@ export = () => {
 		});
 	});
 
-	describe("an argument that is not a number", () => {
+	describe("a kit argument that should be a number but is not", () => {
 		const call = (object: object, method: string, first?: unknown, second?: unknown, third?: unknown): unknown =>
 			(object as Functions)[method](object, first, second, third);
 
-		it("is named at the spec's line, where the call cannot work", () => {
+		it("causes an error at the spec's line if the call cannot work", () => {
 			const { cloud, server } = start();
 			const ann = server.join(1);
 			const calls: Array<[object: object, method: string, args: Array<defined>]> = [
@@ -125,7 +125,7 @@ export = () => {
 			expect(ann.isPlaying()).to.equal(true);
 		});
 
-		it("warns at the spec's line, where the call does not throw for it", () => {
+		it("causes a warning at the spec's line if the call does not throw", () => {
 			const { cloud, server } = start();
 			const ann = server.join(1);
 			const lines = printedBy(() => {
@@ -162,7 +162,7 @@ export = () => {
 		expectText(lines[0], "mistakes.spec:", "with a dot, not a colon: Cloud.new(");
 	});
 
-	it("the wrong kind of remote, and a path with dots, name their fix", () => {
+	it("the errors for the wrong class of remote and for a path with dots say how to fix the call", () => {
 		const { server } = start();
 		const storage = server.game.GetService("ReplicatedStorage");
 		const create = (server.globals as unknown as { Instance: { new: Callback } }).Instance.new;

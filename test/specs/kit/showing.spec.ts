@@ -16,8 +16,8 @@ function start() {
 }
 
 export = () => {
-	describe("a player's replica", () => {
-		it("has a view of the owner only with the option withPlayer", () => {
+	describe("client.replica", () => {
+		it("shows that replicate passes the Player to its function only with withPlayer", () => {
 			const { server, baton, driver } = start();
 			server.run(() => {
 				baton.replicate(driver, (_, player) => ({ user: player.UserId }), { withPlayer: true });
@@ -28,7 +28,7 @@ export = () => {
 			expect(ann.replica("Without").user).to.equal(0);
 		});
 
-		it("has what replicate sends, follows it, and starts anew with each join", () => {
+		it("returns what replicate sends, follows its changes, and starts again with each join", () => {
 			const { cloud, server, baton, driver, earn } = start();
 			server.run(() => baton.replicate(driver, ({ coins, deaths }) => ({ coins, ratio: 0 / deaths })));
 			const [ann, bob] = [server.join(1), server.join(2)];
@@ -45,7 +45,7 @@ export = () => {
 			expect(ann.replica("PlayerData").coins).to.equal(8);
 		});
 
-		it("of a view for everybody has any player's data", () => {
+		it("returns any player's data from a view for everybody", () => {
 			const { cloud, server, baton, driver, earn } = start();
 			server.run(() => {
 				baton.replicate(driver, ({ coins }) => ({ coins }), { name: "Purses", to: "everybody" });
@@ -64,7 +64,7 @@ export = () => {
 			);
 		});
 
-		it("says why there is none", () => {
+		it("explains in its error why no replica has arrived", () => {
 			const { cloud, server, baton, driver } = start();
 			cloud.expectWarning("pick failed");
 			server.run(() => baton.replicate(driver, () => error("no luck")));
@@ -91,7 +91,7 @@ export = () => {
 		expect(seen.join()).to.equal("6, 7, 8, 9");
 	});
 
-	describe("leaderstats beside the game's own values", () => {
+	describe("leaderstats, if the game has created its own value,", () => {
 		/** Shows the coins to a player who has an instance of that class and name already. */
 		function showIn(className: keyof CreatableInstances, stat: (coins: number) => number | string) {
 			const { cloud, server, baton, driver, earn } = start();
@@ -110,7 +110,7 @@ export = () => {
 			["IntValue", 7],
 			["StringValue", "7"],
 		] as const) {
-			it(`uses its ${className}`, () => {
+			it(`reuses the game's ${className}`, () => {
 				const { isOwn, shown, warnings } = showIn(className, (coins) => coins);
 				expect(isOwn).to.equal(true);
 				expect(shown.Value).to.equal(value);
@@ -119,7 +119,7 @@ export = () => {
 			});
 		}
 
-		it("warns once if it has to replace one, and not for a value of its own", () => {
+		it("warns once if it must replace the game's value, but not for one that Baton created", () => {
 			const { isOwn, shown, warnings } = showIn("IntValue", (coins) => (coins < 7 ? "few" : coins));
 			expect(isOwn).to.equal(false);
 			expect(shown.Value).to.equal(7);

@@ -21,7 +21,7 @@ const hasBadge = (place: DataModel) => place.GetService("BadgeService").UserHasB
 const playerIn = (place: DataModel) => place.GetService("Players").GetPlayers()[0];
 
 export = () => {
-	it("delays emulated and supplied methods by 0.2 s, and only with the option", () => {
+	it("emulated and supplied methods take 0.2 s, only with slowCalls", () => {
 		const calls: Array<(place: DataModel) => unknown> = [
 			hasBadge,
 			(place) => place.GetService("MarketplaceService").UserOwnsGamePassAsync(1 as never, 2),
@@ -38,20 +38,20 @@ export = () => {
 		}
 	});
 
-	it("adds nothing to DataStore calls, or to methods that do not yield", () => {
+	it("slowCalls does not delay DataStore calls, or methods that do not yield", () => {
 		const read = (place: DataModel) => place.GetService("DataStoreService").GetDataStore("A").GetAsync("key")[0];
 		near(secondsOf(start(true), read), secondsOf(start(), read), 0.001, "the read");
 		expect(secondsOf(start(true), playerIn)).to.equal(0);
 	});
 
-	it("answers the spec's own thread at once", () => {
+	it("slowCalls does not delay a call from the spec's own thread", () => {
 		const server = start(true);
 		const began = server.cloud.world.now();
 		expect(hasBadge(server.game)).to.equal(false);
 		expect(server.cloud.world.now()).to.equal(began);
 	});
 
-	it("makes a badge check inside an edit throw", () => {
+	it("slowCalls makes a badge check inside an edit throw", () => {
 		const server = start(true);
 		const { DataDriver } = server.require<typeof import("../../../src")>("ServerScriptService/Baton/src");
 		const thrown = server.run(() => {
@@ -61,7 +61,7 @@ export = () => {
 		expectText(thrown, "yield");
 	});
 
-	it("rejects an option that is not a boolean", () => {
+	it("a slowCalls option that is not a boolean is rejected", () => {
 		expectText(
 			thrownBy(() => new Cloud({ slowCalls: 2 as never })),
 			"slowCalls is a number. Set it to true or false",

@@ -19,7 +19,7 @@ function fakeCase(played: Array<string>, options: ReadonlyArray<number>, broken?
 // All interleavings of small cases: each order up to the bound is played once, what the bound leaves out is counted, and
 // an order that fails can be played again exactly.
 export = () => {
-	it("every order up to the depth is played once, and those one further are counted", () => {
+	it("the search of call orders plays each order up to its depth once, and counts those one step deeper", () => {
 		const played = new Array<string>();
 		const explored = exploreOrders(trade, { depth: 2 }, fakeCase(played, [2, 1, 3]));
 		expect(played.join(" ")).to.equal("plain 0=1 0=1,2=1 0=1,2=2 2=1 2=2");
@@ -30,7 +30,7 @@ export = () => {
 		expect(flat.beyond).to.equal(2);
 	});
 
-	it("the parts together play what the whole does", () => {
+	it("a search of call orders that is split into parts plays the same orders as the whole", () => {
 		let orders = 0;
 		for (let part = 0; part < 3; part++) {
 			orders += exploreOrders(trade, { depth: 2, part, parts: 3 }, fakeCase([], [2, 3, 2, 4])).orders;
@@ -38,14 +38,14 @@ export = () => {
 		expect(orders).to.equal(exploreOrders(trade, { depth: 2 }, fakeCase([], [2, 3, 2, 4])).orders);
 	});
 
-	it("the first order that breaks a rule is told, and ends it", () => {
+	it("the search of call orders stops at the first one that breaks a rule, and reports it", () => {
 		const played = new Array<string>();
 		const { failed } = exploreOrders(trade, { depth: 2 }, fakeCase(played, [2, 1, 3], "0=1,2=1"));
 		expect(failed?.order).to.equal("0=1,2=1");
 		expect(played[played.size() - 1]).to.equal("0=1,2=1");
 	});
 
-	it("an order that was printed plays the same calls again, and another one others [long]", () => {
+	it("replaying a printed order repeats the same calls, and a different order does not [long]", () => {
 		const hashes = ["plain", "4=1", "4=2", "7=3,9=1"].map((text) => {
 			const order = parseOrder(text);
 			expect(orderText(order)).to.equal(text);
@@ -56,7 +56,7 @@ export = () => {
 		expect(new Set(hashes).size()).to.equal(hashes.size());
 	});
 
-	it("an order that does not fit its case is refused", () => {
+	it("a call order that does not fit its scenario is rejected", () => {
 		expect(() => parseOrder("4=1,x")).to.throw("no part of an order");
 		expectText(playOrder(trade, parseOrder("4=99")).failure, "has only");
 	});

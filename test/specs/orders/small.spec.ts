@@ -5,7 +5,7 @@ import { SMALL_CASES } from "../../simulation/orders/smallCases";
 // every invariant I1 to I16 holds. `npm run simulate -- --small` goes deeper.
 export = () => {
 	for (const small of SMALL_CASES) {
-		it(`every order of "${small.name}" with at most one decision changed keeps every rule [long]`, () => {
+		it(`"${small.name}" keeps every safety rule in all call orders within one change of the default [long]`, () => {
 			const { orders, failed } = exploreOrders(small, { depth: 1 });
 			if (failed !== undefined)
 				error(`${failed.failure}\nAgain: --small ${small.name} --order ${failed.order}`, 0);

@@ -13,7 +13,7 @@ import { preview } from "./preview";
 // The pages show these files: `test/node/docs/docs.test.ts` compares them.
 export = () => {
 	describe("recipe: a player's own data on the client", () => {
-		it("follows the replica", () => {
+		it("the atom updates when the replica changes", () => {
 			playWith({}, (lobby, world) => {
 				const { player, profile } = lobby.join();
 				const ownData = atomOf(new Network(lobby, ({ coins }) => ({ coins })).start(player));
@@ -28,7 +28,7 @@ export = () => {
 	});
 
 	describe("recipe: React, Vide and Fusion", () => {
-		it("each follows its part of the replica until it is unmounted", () => {
+		it("each binding follows its part of the replica until it is unmounted", () => {
 			playWith({}, (lobby, world) => {
 				const { player, profile } = lobby.join();
 				const own = new Network(lobby, ({ coins }) => ({ coins })).start(player);
@@ -99,7 +99,7 @@ export = () => {
 	});
 
 	describe("recipe: feature flags", () => {
-		it("a share that one server sets counts on the others after their next look", () => {
+		it("a percentage that one server sets applies on the others after their next refresh", () => {
 			simulate({}, (world) => {
 				const features = [1, 2].map(() => {
 					const { server, driver } = new Game<typeof SHARES>(world, { driver: { defaults: SHARES } });

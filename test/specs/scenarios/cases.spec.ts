@@ -29,7 +29,7 @@ export = () => {
 	for (const scenario of cases) {
 		describe(`${scenario.group} ${scenario.id}`, () => {
 			for (const profile of ["fast", "live"] as const) {
-				it(`keeps its promise, ${profile}`, () => {
+				it(`ends with the expected outcome within its time limits, at ${profile} latencies`, () => {
 					expect(latencyProfiles[profile]).to.be.ok();
 					const { measured, timeline } = scenario.run(profile, 1);
 					const {
@@ -51,7 +51,7 @@ export = () => {
 
 			const told = TOLD.get(scenario.id);
 			if (told === undefined) return;
-			it("tells who has what, before and after", () => {
+			it("shows each player's coins before and after in its timeline", () => {
 				const texts = scenario.run("near", 1).timeline.map(({ text }) => text);
 				expect(texts.filter((text) => told.includes(text)).join("\n")).to.equal(told.join("\n"));
 			});

@@ -30,7 +30,7 @@ export = () => {
 		"trade-interrupted-4",
 		"transaction-mixed-stores",
 	]) {
-		it(`a recording of ${id} is the same run as the scenario's, and ends with what is stored`, () => {
+		it(`the playground's recording of ${id} matches the scenario's run, and ends with the stored data`, () => {
 			const scenario = caseOf(id);
 			const played = scenario.run("live", 3);
 			const recording = scenario.record("live", 3, "");
@@ -51,7 +51,7 @@ export = () => {
 		});
 	}
 
-	it("a recording has what a server kept for the case that it crashes, up to the server that has closed it", () => {
+	it("a recording has a crashed server's write-ahead log, up to the write with which another server closes it", () => {
 		const { tails, servers } = caseOf("crash-play-kept").record("fast", 1, "");
 		const [first, second] = servers;
 		const kept = tails.changes.filter(({ server, isSpill }) => server === first.jobId && !isSpill);
@@ -59,7 +59,7 @@ export = () => {
 		expect(kept.filter(({ text }) => text.find(`"X"`)[0] !== undefined).size()).to.equal(1);
 	});
 
-	it("a delivery names the call that published it, and the message can be read", () => {
+	it("a recorded message delivery names the call that published it, and includes the message", () => {
 		const { calls, servers } = caseOf("other-server-connected").record("fast", 1, "");
 		const delivered = calls.filter(({ op }) => op === "Deliver");
 		expect(delivered.size() >= 2).to.equal(true);
@@ -72,7 +72,7 @@ export = () => {
 		}
 	});
 
-	it("a mishap leaves what came before it as it was, and hits what comes next", () => {
+	it("a fault added in the playground changes nothing before its time, and affects the next call", () => {
 		const scenario = caseOf("other-server-connected");
 		const plain = scenario.record("fast", 1, "");
 		const at = plain.since! + 0.01;
@@ -87,7 +87,7 @@ export = () => {
 		expect(crashed.measured!.waitSeconds > 9).to.equal(true);
 	});
 
-	it("a server whose beats stop while it lives keeps a lock that it can still answer for", () => {
+	it("a running server whose heartbeats fail still hands its lock over on request", () => {
 		const scenario = caseOf("other-server-connected");
 		const { since } = scenario.record("fast", 1, "");
 		const recording = scenario.record("fast", 1, `silence.S1@${since! - 8}`);
@@ -95,7 +95,7 @@ export = () => {
 		expect(recording.measured!.outcome).to.equal("joined");
 	});
 
-	it("a case that cannot go on with its mishap is recorded up to there, with the reason", () => {
+	it("a scenario that an added fault ends early is recorded up to that point, with the reason", () => {
 		const scenario = caseOf("other-server-connected");
 		const { since } = scenario.record("fast", 1, "");
 		const recording = scenario.record("fast", 1, `crash.S2@${since! + 0.01}`);
@@ -104,7 +104,7 @@ export = () => {
 		expect(recording.timeline.some(({ server, text }) => server === "S2" && text === "crash")).to.equal(true);
 	});
 
-	it("what is no mishap is refused with what can be written", () => {
+	it("an invalid fault in the playground's URL is rejected with the valid syntax", () => {
 		for (const text of ["lose", "crash@3", "lose.S1@3", "burn@3", "crash.S1@", "lose@1,"]) {
 			const [success, message] = pcall(() => readMishaps(text));
 			expect(success).to.equal(false);

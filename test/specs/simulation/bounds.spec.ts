@@ -39,8 +39,8 @@ function pend(desk: Desk): void {
 }
 
 export = () => {
-	describe("the search tells nothing more, and nothing less", () => {
-		it("I1: sessions that follow each other, and a fence that keeps the number, break nothing", () => {
+	describe("the random search's checks", () => {
+		it("I1: accept consecutive sessions, and a recovery's write that keeps the lock's sequence number", () => {
 			says("", (desk) => {
 				desk.write(desk.record(desk.lock("a")));
 				desk.write(desk.record(desk.lock("a", { Seq: 1 })));
@@ -57,14 +57,14 @@ export = () => {
 			});
 		});
 
-		it("I2: a transaction's lock goes at its own age, or at 10 s where it does not say", () => {
+		it("I2: let a transaction's lock be taken after its own lifetime, which is 10 s by default", () => {
 			says("", takenAt(4, { Tx: true, Expires: 4 }));
 			says("a transaction's lock was taken at the age of 3 s", takenAt(3, { Tx: true, Expires: 4 }));
 			says("", takenAt(10, { Tx: true }));
 			says("a transaction's lock was taken at the age of 9 s", takenAt(9, { Tx: true }));
 		});
 
-		it("I2: a lock without presence goes by the game's own age, and a dead server's at any", () => {
+		it("I2: let a lock without heartbeats be taken at the configured age, and a crashed server's at any age", () => {
 			const soon = ({ oracle }: Desk): void => {
 				oracle.staleSeconds = 30;
 			};
@@ -78,7 +78,7 @@ export = () => {
 			);
 		});
 
-		it("I4: deposits in order break nothing, also queued ones under a session's lock", () => {
+		it("I4: accept edits that are stored in order, including lockless ones under a session lock", () => {
 			says("", (desk) => {
 				const first = desk.deposit(1);
 				desk.write(desk.record(desk.lock("a"), { deposits: [first] }));
@@ -90,7 +90,7 @@ export = () => {
 			});
 		});
 
-		it("I4, I11: a load of a record that is not there, and a read of a deposit that is not stored", () => {
+		it("I4, I11: report a load of a record that does not exist, and a read of an edit that is not stored", () => {
 			says("a load sees a record that is not stored", ({ oracle }) =>
 				oracle.expectSame(KEY, NEW_WALLET, "a load"),
 			);
@@ -103,7 +103,7 @@ export = () => {
 			says("a read sees deposit 1, which is not stored", read([]));
 		});
 
-		it("I7: a decision that is made anew when nothing waits for it breaks nothing", () => {
+		it("I7: accept a journal or marker that is recreated with another outcome if no record depends on it", () => {
 			says("", (desk) => {
 				desk.marker("tx", "committed");
 				desk.marker("tx", undefined);
@@ -118,7 +118,7 @@ export = () => {
 			});
 		});
 
-		it("I7: a trade that is decided anew while records point at it", () => {
+		it("I7: report a trade whose outcome changes while records point to its journal", () => {
 			says(
 				"the journal said Aborted, and now Preparing; trade CKTxn_guid was aborted, and now is not",
 				(desk) => {
@@ -130,7 +130,7 @@ export = () => {
 			);
 		});
 
-		it("I8: an aborted marker may go while a record waits, and a journal once nothing points at it", () => {
+		it("I8: allow the removal of an aborted marker at any time, and of a journal once no record points to it", () => {
 			says("", (desk) => {
 				pend(desk);
 				desk.marker("tx", "aborted");
@@ -146,7 +146,7 @@ export = () => {
 			});
 		});
 
-		it("I5, I6, I10: a trade that commits, is told so and is settled breaks nothing; one told unknown may go either way", () => {
+		it("I5, I6, I10: accept a trade that commits and says so, and either outcome of an undecided one", () => {
 			const commit = (desk: Desk): void => {
 				begin(desk);
 				desk.journal("Preparing", [1]);
@@ -164,7 +164,7 @@ export = () => {
 			});
 		});
 
-		it("I10: a lane that is closed, a floor that rises, and the oldest of 200 trade ids may go", () => {
+		it("I10: let a record drop a closed lockless profile's flush number, and the oldest of 200 trade ids", () => {
 			const ids = (from: number, to: number): Array<string> => {
 				const all = new Array<string>();
 				for (let index = from; index <= to; index++) all.push(`id ${index}`);

@@ -23,7 +23,7 @@ function alarmsOf(join: Partial<Wait>, earlier?: Action, rival?: Partial<Wait>):
 }
 
 export = () => {
-	it("compares waits without faults and after a crash, but not after a fault", () => {
+	it("the drop-in's waits are compared with the original's without faults and after a crash, but not after a fault", () => {
 		expect(alarmsOf({ to: 15 })).to.equal("");
 		expect(alarmsOf({ to: 17 })).to.equal("join waits longer");
 		expect(alarmsOf({ to: 59 }, CRASH)).to.equal("");
@@ -31,13 +31,13 @@ export = () => {
 		expect(alarmsOf({ to: 100 }, FAULT)).to.equal("");
 	});
 
-	it("compares results after a fault too, except for a timeout", () => {
+	it("the drop-in's results are compared with the original's even after a fault, except for a timeout", () => {
 		expect(alarmsOf(REJECTED, FAULT)).to.equal("join is rejected");
 		expect(alarmsOf({ ...REJECTED, to: 130 }, FAULT)).to.equal("");
 		expect(alarmsOf({ ...REJECTED, to: 130 })).to.equal("join is rejected");
 	});
 
-	it("lets an older load win only in a tie, or if it is still running after a fault", () => {
+	it("the comparison lets an older load beat a newer one only in a tie, or if it is still running after a fault", () => {
 		expect(alarmsOf(REJECTED, undefined, { from: 9.9 })).to.equal("");
 		expect(alarmsOf(REJECTED, undefined, { from: 5 })).to.equal("join is rejected");
 		expect(alarmsOf(REJECTED, FAULT, { from: 5 })).to.equal("");

@@ -42,7 +42,7 @@ export = () => {
 				same(stopped.join(), IDS.join(), "the cleanups");
 			}));
 
-		it("bound messages are checked in the order in which they were found", () =>
+		it("the messages of unfinished transactions are checked in the order in which they were found", () =>
 			play((lobby, world) => {
 				const store = { platform: lobby.server.platform, readSparing: () => ok(undefined) } as unknown as Store;
 				const checked = new Array<string>();

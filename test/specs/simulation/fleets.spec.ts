@@ -2,7 +2,7 @@ import { playFleet, RARE_STATES } from "../../simulation/fleet/fleetSeed";
 import { boot } from "../host";
 
 export = () => {
-	it("mixed fleets and their rollbacks keep every rule, and reach every rare state [long]", () => {
+	it("random games on Baton's and the original libraries' servers keep every rule, and reach every rare state [long]", () => {
 		const missed = new Set(RARE_STATES);
 		for (let seed = 1; seed <= 120; seed++) {
 			const { failure, counts } = playFleet(seed, boot);
@@ -12,7 +12,7 @@ export = () => {
 		expect([...missed].join()).to.equal("");
 	});
 
-	it("the desk frees a lock whose redo record a crashed taker had begun to store, and cannot warn [long]", () => {
+	it("the admin CLI may, without a warning, free a lock whose redo record a crashed server had begun to apply [long]", () => {
 		expect(playFleet(69742021, boot).failure).to.equal(undefined);
 	});
 };

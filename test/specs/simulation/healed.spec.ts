@@ -61,8 +61,8 @@ function acquireLate(lobby: Lobby, store: string, key: string): void {
 }
 
 export = () => {
-	describe("a game that has healed: the search tells", () => {
-		it("nothing, where a user came, earned and left", () => {
+	describe("once the faults have ended, the random search", () => {
+		it("reports nothing for a player who joined, earned coins and left", () => {
 			expect(
 				healed((lobby, { oracle }) => {
 					lobby.join(1);
@@ -72,7 +72,7 @@ export = () => {
 			).to.equal("");
 		});
 
-		it("nothing, where the last save of a dead server lands while its player waits for the lock to go by age [long]", () => {
+		it("reports nothing if a crashed server's last save is applied while its player waits for the lock to expire [long]", () => {
 			const landing = (seconds: number) =>
 				healed(
 					(_lobby, rules) => {
@@ -93,7 +93,7 @@ export = () => {
 			expect(landing(150)).to.equal("");
 		});
 
-		it("I4: a deposit that never leaves its server", () => {
+		it("I4: reports an edit that is never saved", () => {
 			const said = healed(({ server }, { oracle }) => {
 				oracle.edits.made(server, LEFT, 1);
 				oracle.world.wait(5);
@@ -101,7 +101,7 @@ export = () => {
 			expectText(said, "Player_9: edit 1 of S1, made at 20.000, is in no write by 25.000");
 		});
 
-		it("I13: an operation that is never answered", () => {
+		it("I13: reports a call that never returns", () => {
 			expect(
 				healed((lobby, { oracle }) => {
 					const operation = oracle.operations.begin("trade", lobby.server, 0);
@@ -111,7 +111,7 @@ export = () => {
 			).to.equal("Player_9: operation 1 on S1 is never answered");
 		});
 
-		it("I14: a transaction and a trade that are left on a record, and a marker that nothing needs", () => {
+		it("I14: reports a transaction or trade that is left in a record, and a marker that no record needs", () => {
 			expect(
 				healed((lobby, { oracle }) => {
 					const Pending = { Id: "tx", Data: NEW_WALLET, Migrations: [], JobId: lobby.server.jobId };
@@ -133,7 +133,7 @@ export = () => {
 			).to.equal("CK: 0 journals and 1 markers are left behind in calm");
 		});
 
-		it("I14: a lock of a living server that was told of it and has no profile", () => {
+		it("I14: reports a lock that a running server knows of but has no profile for", () => {
 			expect(
 				healed(({ server }) => {
 					// As a load would, which then forgets it.
@@ -146,7 +146,7 @@ export = () => {
 			).to.equal("Player_9: S1 keeps a lock that it has no profile for");
 		});
 
-		it("I13: a call that fails where nothing goes wrong, but for those that may", () => {
+		it("I13: reports a call that fails without a fault, unless that error is allowed", () => {
 			const cause = new BatonError("released", "it is released");
 			expect(healed((lobby) => lobby.expectCalm(LEFT, cause, ["released"]))).to.equal("");
 			expect(healed((lobby) => lobby.expectCalm(LEFT, cause, []))).to.equal(
@@ -154,7 +154,7 @@ export = () => {
 			);
 		});
 
-		it("I3: a player who is handed over for a load that nobody of the game has made", () => {
+		it("I3: reports a lock handoff that no load has requested", () => {
 			const handOver = (isEntered: boolean) =>
 				healed((lobby, rules) => {
 					const { world } = rules.oracle;
@@ -175,12 +175,12 @@ export = () => {
 	});
 
 	// Each of these was taken for a fault of Baton's once.
-	describe("a game that has healed: the search exempts", () => {
+	describe("at the end of a game, the random search", () => {
 		for (const [what, store, key, count] of [
 			["a session of a user", WALLETS, "Player_1", "late acquire cleared for the next join"],
 			["a session of a guild", GUILDS, "Guild_1", "late acquire of a guild went by age"],
 		] as const) {
-			it(`${what} that was acquired late, after all were over`, () => {
+			it(`accepts ${what} whose lock a delayed write has taken after all loads ended`, () => {
 				const counts = new Array<Map<string, number>>();
 				const said = healed(
 					(lobby, { oracle }) => {
@@ -194,7 +194,7 @@ export = () => {
 			});
 		}
 
-		it("what a server lost that stood still while it closed, and not what another one lost", () => {
+		it("accepts a loss on a server that froze during its shutdown, but not on another server", () => {
 			const closing = (standsStill: boolean) =>
 				healed((_, rules) => {
 					const other = new Lobby(rules, {}, true);
@@ -208,7 +208,7 @@ export = () => {
 			expectText(closing(false), "is not saved at shutdown");
 		});
 
-		it("calls that fail since the services of a closing server have gone, or since budgets ran dry lately", () => {
+		it("accepts calls that fail late in a shutdown, or soon after the request budget ran out", () => {
 			const cause = new BatonError("roblox", "it is gone", { kind: "closing" });
 			const failing = (before: (lobby: Lobby, world: World) => void) =>
 				healed((lobby, { oracle }) => {
@@ -231,7 +231,7 @@ export = () => {
 			expect(failing(long)).to.equal(told);
 		});
 
-		it("a read that is held back, but only after 20 s of a low request budget", () => {
+		it("accepts a read that fails for a low request budget, but only if that has been low for 20 s", () => {
 			const heldBack = (lowSeconds: number) =>
 				healed((lobby, { oracle: { world } }) => {
 					world.wait(30);
@@ -243,7 +243,7 @@ export = () => {
 			expectText(heldBack(10), "a call failed in calm");
 		});
 
-		it("nobody: a teleport that arrives when the game is over brings no player, who would never leave", () => {
+		it("ignores a teleport that arrives too late, whose player would never leave", () => {
 			const players = new Array<number>();
 			healed((lobby, _, workload) => {
 				workload.arrive(lobby, 1);

@@ -128,8 +128,8 @@ function draws<V>(good: V, bad: V, text: string, play: (value: V, stage: Stage, 
 }
 
 export = () => {
-	describe("deadlines", () => {
-		it("an edit is in a generation within 4 s, although its server never crashes", () => {
+	describe("the random search's deadlines", () => {
+		it("an edit must be in the write-ahead log within 4 s, even if its server never crashes", () => {
 			draws(3.9, 4.1, "is in no write by", (seconds, stage, world) => {
 				stage.edit();
 				world.wait(seconds);
@@ -137,7 +137,7 @@ export = () => {
 			});
 		});
 
-		it("a generation without the edit does not count, nor one that comes after its deadline and fails", () => {
+		it("a log write does not meet the deadline if it lacks the edit, or is late and fails", () => {
 			draws([1], [], "is in no write by", (log, stage, world) => {
 				stage.edit();
 				stage.generation(A, log);
@@ -146,7 +146,7 @@ export = () => {
 			});
 		});
 
-		it("a lone player gets 5 s", () => {
+		it("a lone player's edit must be logged within 5 s", () => {
 			draws(4.9, 5.1, "is in no write by", (seconds, stage, world) => {
 				stage.holder.leave(stage.holder.players()[1]);
 				stage.edit();
@@ -165,7 +165,7 @@ export = () => {
 			});
 		});
 
-		it("a commit holds an edit for 7 s, unless it is the edit's own and can have no redo record", () => {
+		it("a commit may delay an edit's logging to 7 s, and further only for its own player without a redo record", () => {
 			const during = (key: string, sends: boolean, seconds: number, stage: Stage): void => {
 				const span = stage.judge.commits.begin(stage.holder, [key], sends);
 				stage.edit();
@@ -177,7 +177,7 @@ export = () => {
 			draws(true, false, "is in no write by", (sends, stage) => during(A, sends, 20, stage));
 		});
 
-		it("an edit is in its record within 460 s with tails, and a minute without, and 5 s for the write", () => {
+		it("an edit must be saved within 460 s with the log and a minute without, plus 5 s for the write", () => {
 			draws(464, 466, "is in no save by", (seconds, stage, world) => {
 				stage.edit();
 				stage.generation(A, [1]);
@@ -190,7 +190,7 @@ export = () => {
 		});
 	});
 
-	describe("progress", () => {
+	describe("the random search's check for unsaved edits", () => {
 		it("an edit is saved within 200 s after the faults end, even if the game stops sooner", () => {
 			draws(199, 201, "is not saved 200 s after", (seconds, stage, world) => {
 				stage.edit(A, NO_TAILS);
@@ -210,7 +210,7 @@ export = () => {
 			});
 		});
 
-		it("a release has every edit, even if the server crashes afterwards", () => {
+		it("a release must include every edit, even if the server crashes afterwards", () => {
 			draws([1], [], "is left out of its release", (log, stage, world) => {
 				stage.edit();
 				world.wait(1);
@@ -287,7 +287,7 @@ export = () => {
 			});
 		});
 
-		it("edits are dropped with a commit only if its server was in trouble", () => {
+		it("edits may be dropped with a commit only if its server had a fault", () => {
 			draws(true, false, "is dropped with its commit", (fails, stage, world) => {
 				stage.judge.commits.begin(stage.holder, [A]);
 				stage.edit();
@@ -298,8 +298,8 @@ export = () => {
 		});
 	});
 
-	describe("order", () => {
-		it("a save ahead of the log needs a warning, and a failing or large log", () => {
+	describe("the random search's check of the order of writes", () => {
+		it("a save may overtake the log only with a warning, and only if the log is failing or large", () => {
 			const saveAhead = (cause: string, warns: boolean, stage: Stage): void => {
 				stage.edit(A, { ...SESSION, bytes: cause === "size" ? 600_000 : 490_000 });
 				stage.edit(B);
@@ -313,7 +313,7 @@ export = () => {
 			}
 		});
 
-		it("the log passes a slow commit's edits only if it can have no redo record, whatever Baton warns of", () => {
+		it("the log may skip a slow commit's edits only if no redo record is possible, whatever Baton warns of", () => {
 			draws(true, false, "the later edit 2", (sends, stage, world) => {
 				stage.judge.commits.begin(stage.holder, [A], sends);
 				for (const key of [A, B]) stage.edit(key);
@@ -323,7 +323,7 @@ export = () => {
 			});
 		});
 
-		it("nothing is stored before an earlier edit, but for a reported save while generations fail", () => {
+		it("an edit may be stored before an earlier one only by a save while the log fails, with a warning", () => {
 			const gift = (stage: Stage): void => [A, B].forEach((key) => stage.edit(key));
 			draws(true, false, "the later edit 2", (isInOrder, stage) => {
 				gift(stage);
@@ -341,7 +341,7 @@ export = () => {
 		});
 	});
 
-	describe("loads", () => {
+	describe("the random search's check of loads", () => {
 		const crashed = (stage: Stage): void => {
 			stage.edit();
 			stage.generation(A, [1]);
@@ -349,7 +349,7 @@ export = () => {
 			stage.world.wait(20);
 		};
 
-		it("a load has what was in a tail, once", () => {
+		it("a load must have each logged edit exactly once", () => {
 			for (const [log, text] of [
 				[[], "was in the primary at"],
 				[[1, 1], "loads 1 twice"],
@@ -361,7 +361,7 @@ export = () => {
 			}
 		});
 
-		it("no later generation lacks an edit that is not saved, although nobody loads it", () => {
+		it("every later log write must keep an unsaved edit, even if no server loads it", () => {
 			draws(true, false, "has left the tails", (isSaved, stage) => {
 				stage.edit();
 				stage.generation(A, [1]);
@@ -370,7 +370,7 @@ export = () => {
 			});
 		});
 
-		it("a tail may be missing once MemoryStore has lost it, or for a taker that reads none, and a save never", () => {
+		it("a load may lack a logged edit if MemoryStore lost it or the server reads no logs, but never a saved one", () => {
 			draws(false, true, "was in the record at", (isSaved, stage, world) => {
 				stage.edit();
 				stage.generation(A, [1]);
@@ -409,7 +409,7 @@ export = () => {
 			});
 		});
 
-		it("a load may lack a redo record only if its calls for it still fail after 500 s", () => {
+		it("a load may lack a redo record only if the requests to apply it still fail after 500 s", () => {
 			const loadWithout = (seconds: number, fails: boolean, stage: Stage, world: World) => {
 				stage.judge.commits.begin(stage.holder, [A]);
 				stage.edit();
@@ -425,7 +425,7 @@ export = () => {
 			);
 		});
 
-		it("a takeover may miss what a returning holder has logged in the last 4 s", () => {
+		it("a server that takes a lock may miss what its recovered holder has logged in the last 4 s", () => {
 			draws(3, 5, "was in the primary at", (seconds, stage, world) => {
 				stage.failFor(10);
 				stage.edit();
@@ -435,7 +435,7 @@ export = () => {
 			});
 		});
 
-		it("a failed release that lands late may lose only the edits made after it", () => {
+		it("a failed release that is applied late may lose only the edits made after it", () => {
 			draws(true, false, "was in the primary at", (editsAfter, stage, world) => {
 				if (!editsAfter) stage.edit();
 				world.wait(1);
@@ -461,7 +461,7 @@ export = () => {
 			});
 		});
 
-		it("an overwrite may lack only what has landed since its read", () => {
+		it("an overwrite may lack only the edits that were stored after its read", () => {
 			draws(false, true, "was in the record at", (readsLate, stage, world) => {
 				const before = world.now();
 				stage.edit();
@@ -472,7 +472,7 @@ export = () => {
 			});
 		});
 
-		it("nothing is confirmed before it is stored", () => {
+		it("no call may report an edit as saved before it is stored", () => {
 			draws(true, false, "is confirmed before it is stored", (saves, stage) => {
 				stage.edit();
 				if (saves) stage.save(A, [1]);

@@ -63,7 +63,7 @@ export = () => {
 			expect(hashOfEveryday(seed, () => collectGarbage(2))).to.equal(hashOfEveryday(seed, () => {}));
 	});
 
-	it("what is spared does not happen [long]", () => {
+	it("a replay of a seed leaves out the faults that it is told to skip [long]", () => {
 		const whole = playSeed(2);
 		const [first] = whole.injections;
 		expect(first).to.be.ok();
@@ -71,14 +71,14 @@ export = () => {
 		expect(without.injections.some(({ source }) => source === first.source)).to.equal(false);
 	});
 
-	it("the shortest list that still breaks the same rule is found", () => {
+	it("shrinking finds the shortest list of faults that still breaks the same rule", () => {
 		const play = fakeGame(["W1#2", "pause#4"]);
 		expect(namesOf(shrink(play(1), () => true, play).report)).to.equal("pause#4, W1#2");
 		const alone = fakeGame(["W1#5"]);
 		expect(namesOf(shrink(alone(1), () => true, alone).report)).to.equal("W1#5");
 	});
 
-	it("shrinking ends when its time is over, with what it has", () => {
+	it("shrinking returns its best result so far when its time is up", () => {
 		const play = fakeGame(["W1#2"]);
 		let games = 0;
 		const shrunk = shrink(play(1), () => games++ < 1, play);
@@ -86,7 +86,7 @@ export = () => {
 		expect(namesOf(shrunk.report)).to.equal("W1#1, W1#2, W1#3, W1#4, W1#5");
 	});
 
-	it("a hash tells texts apart by every byte and its place", () => {
+	it("the hash of a trace depends on every byte and its position", () => {
 		const long = string.rep("a", 5000);
 		const texts = ["", "a", "b", "ab", "ba", long, `${long}b`, `b${long}`];
 		const hashes = new Set(texts.map((text) => hashOf(text)));

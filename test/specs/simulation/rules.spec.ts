@@ -39,12 +39,12 @@ function send({ s1 }: Desk, key = KEY, server = s1): void {
 }
 
 export = () => {
-	describe("I1, fencing: the search tells", () => {
+	describe("I1, fencing: the random search reports", () => {
 		it("a record that is removed", () => {
 			breaks("the record was removed", opened, (desk) => desk.world.store(WALLETS).remove(KEY));
 		});
 
-		it("a turn that goes back", () => {
+		it("a record whose session counter decreases", () => {
 			breaks(
 				"Turn went back from 2 to 1",
 				(desk) => desk.write(desk.record(desk.lock("a", { Turn: 2 }))),
@@ -52,19 +52,19 @@ export = () => {
 			);
 		});
 
-		it("a lock whose turn is not the record's", () => {
+		it("a lock whose session counter differs from the record's", () => {
 			breaks("a lock of turn 1 under turn 2", opened, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 2 }), {}, { Turn: 2 })),
 			);
 		});
 
-		it("a number that does not rise", () => {
+		it("a save whose sequence number does not increase", () => {
 			breaks("seq 1 was written over seq 1", opened, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }))),
 			);
 		});
 
-		it("a session that comes back after the next one", () => {
+		it("a write by an old session after a newer one has begun", () => {
 			breaks(
 				"the session of a came back",
 				(desk) => {
@@ -77,7 +77,7 @@ export = () => {
 			);
 		});
 
-		it("a new lock that opens no turn of its own", () => {
+		it("a new lock that does not increase the session counter", () => {
 			breaks(
 				"a new lock opened no turn of its own",
 				(desk) => {
@@ -113,10 +113,10 @@ export = () => {
 		});
 	});
 
-	describe("I2, no steal from the living: the search tells", () => {
+	describe("I2, a running server keeps its locks: the random search reports", () => {
 		const flagged = (desk: Desk): void => desk.write(desk.record(desk.lock("a", { Presence: true })));
 
-		it("a lock that is taken from a server that beats", () => {
+		it("a lock that is taken from a server that sends heartbeats", () => {
 			breaks(
 				"S2 took the lock of S1, which beats",
 				(desk) => {
@@ -127,7 +127,7 @@ export = () => {
 			);
 		});
 
-		it("not one of a server that is frozen for 10 s, or is gone, but one that could have withdrawn its presence", () => {
+		it("a lock that is taken from a running server without heartbeats, but not from a frozen or crashed one", () => {
 			const take = (desk: Desk): void => desk.write(desk.record(desk.lock("b", { Turn: 2 }, desk.s2)), desk.s2);
 			breaks("has not withdrawn its presence", flagged, (desk) => {
 				desk.world.wait(11);
@@ -154,7 +154,7 @@ export = () => {
 			);
 		});
 
-		it("a lock without presence that is taken before it is stale", () => {
+		it("a lock without the Presence flag that is taken before it has expired", () => {
 			breaks(
 				"the lock of S1, which has no presence, was taken at the age of 200 s",
 				(desk) => {
@@ -177,13 +177,13 @@ export = () => {
 		});
 	});
 
-	describe("I4, acknowledged is durable, and whose a deposit is: the search tells", () => {
+	describe("I4, confirmed edits are durable: the random search reports", () => {
 		const withDeposit = (desk: Desk): void => {
 			const id = desk.deposit(1);
 			desk.write(desk.record(desk.lock("a"), { deposits: [id] }));
 		};
 
-		it("a deposit that is stored twice, was never made, or was refused", () => {
+		it("a stored edit that is a duplicate, was never made, or was rejected", () => {
 			breaks("deposit 1 was stored twice", withDeposit, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { deposits: [1, 1] })),
 			);
@@ -197,7 +197,7 @@ export = () => {
 			});
 		});
 
-		it("a deposit of another key or server, out of order, or under another session's lock", () => {
+		it("an edit that is stored for the wrong key or server, out of order, or under another session's lock", () => {
 			breaks(
 				"deposit 1 is of Player_1",
 				(desk) => desk.deposit(1),
@@ -222,7 +222,7 @@ export = () => {
 			});
 		});
 
-		it("a deposit that another server commits, unless it is in the redo record that this server has prepared", () => {
+		it("an edit that another server commits, unless that server is applying its redo record", () => {
 			const prepare = (Seq: number) => (desk: Desk) => {
 				opened(desk);
 				const Data = { ...NEW_WALLET, deposits: [desk.deposit(1)] };
@@ -251,13 +251,13 @@ export = () => {
 			}
 		});
 
-		it("what was stored, and now is not", () => {
+		it("a stored edit that later disappears", () => {
 			breaks("deposit 1 was stored, and now is not", withDeposit, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { deposits: [] })),
 			);
 		});
 
-		it("a save that was answered and is not stored, and a load or read without what was acknowledged", () => {
+		it("a confirmed save that is not stored, and a load or read that lacks a confirmed edit", () => {
 			breaks(
 				"tells that deposit 1 is stored, and it is not",
 				(desk) => desk.deposit(1),
@@ -275,8 +275,8 @@ export = () => {
 		});
 	});
 
-	describe("I6, I11, every reader agrees: the search tells", () => {
-		it("a load that gives something else than what is stored", () => {
+	describe("I6, I11, all readers agree: the random search reports", () => {
+		it("a load that returns other data than is stored", () => {
 			breaks(
 				"a load sees 0 deposits, 0 operations, 99 coins",
 				(desk) => {
@@ -287,7 +287,7 @@ export = () => {
 			);
 		});
 
-		it("a read of what nobody could find since it began", () => {
+		it("a read of data that was not stored at any time during that read", () => {
 			breaks(
 				"a read sees operation 1, which is not stored",
 				(desk) => {
@@ -310,8 +310,8 @@ export = () => {
 		});
 	});
 
-	describe("I7, one decision, and I8, evidence outlives intents: the search tells", () => {
-		it("a marker and a journal that are written over", () => {
+	describe("I7, I8, a commit's outcome is final and stays readable: the random search reports", () => {
+		it("a marker or journal whose outcome is overwritten", () => {
 			breaks(
 				"the marker said aborted, and now committed",
 				(desk) => desk.marker("tx", "aborted"),
@@ -324,7 +324,7 @@ export = () => {
 			);
 		});
 
-		it("a decision that is another one when it is made anew, while a record waits for it", () => {
+		it("an outcome that is recreated with another value while a record depends on it", () => {
 			breaks(
 				"transaction tx was aborted, and now is not",
 				(desk) => {
@@ -336,7 +336,7 @@ export = () => {
 			);
 		});
 
-		it("a pointer whose journal is gone", () => {
+		it("a record that points to a removed journal", () => {
 			breaks("it points at a journal that is gone", prepared, (desk) => {
 				desk.world.store(WALLETS).remove(JOURNAL);
 			});
@@ -353,7 +353,7 @@ export = () => {
 			);
 		});
 
-		it("a trade and a transaction on one record", () => {
+		it("a record that is in a trade and a transaction at once", () => {
 			breaks("a trade and a transaction are on the record at once", prepared, (desk) => {
 				const meta = { PendingTransaction: { Key: JOURNAL, Token: "journal" } };
 				const Pending = { Id: "tx", Data: NEW_WALLET, Migrations: [], JobId: desk.s1.jobId };
@@ -362,14 +362,14 @@ export = () => {
 		});
 	});
 
-	describe("I6, atomic, and I9, conservation: the search tells", () => {
-		it("a trade that only one side has", () => {
+	describe("I6, I9, commits are atomic and conserve items: the random search reports", () => {
+		it("a trade that only one player's record has", () => {
 			breaks("operation 1 changed 1 of 2 records", prepared, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { operations: [1] })),
 			);
 		});
 
-		it("a committed journal gives it to both at once, and a side that drops it is told", () => {
+		it("a record that drops a trade whose journal is committed", () => {
 			breaks(
 				"operation 1 was stored, and now is not",
 				(desk) => {
@@ -380,7 +380,7 @@ export = () => {
 			);
 		});
 
-		it("an operation that is applied twice, or is none of the record's", () => {
+		it("a commit that is applied twice, or to a record that it does not involve", () => {
 			breaks(
 				"operation 1 was applied twice",
 				(desk) => {
@@ -394,7 +394,7 @@ export = () => {
 			);
 		});
 
-		it("coins from nowhere, fewer than none, and an item in two places or in none", () => {
+		it("created coins, a negative balance, and a duplicated or lost item", () => {
 			breaks("5 coins came from nowhere", opened, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 2 }), { coins: 105 })),
 			);
@@ -414,8 +414,8 @@ export = () => {
 		});
 	});
 
-	describe("I5, honest answers, and I10, exactly once: the search tells", () => {
-		it("committed where not all have it, failed where it is, and failed where it commits later", () => {
+	describe("I5, I10, results are true and changes apply once: the random search reports", () => {
+		it("a commit that returns success without being stored, or failure although it is stored then or later", () => {
 			const operation = ({ oracle }: Desk) => oracle.operations.all[0];
 			breaks("operation 1 is called committed, and 0 of 2 have it", prepared, (desk) =>
 				desk.oracle.operations.tell(operation(desk), "committed"),
@@ -438,7 +438,7 @@ export = () => {
 			);
 		});
 
-		it("lanes and floors that fall, and trade ids that are forgotten or too many", () => {
+		it("flush numbers that decrease, and trade ids that are dropped early or exceed their limit", () => {
 			const kept = (desk: Desk): void =>
 				desk.write(
 					desk.record(undefined, {}, { Flushed: { writer: 4 }, FlushFloor: 3, TransactionIds: ["id"] }),
@@ -482,12 +482,12 @@ export = () => {
 		});
 	});
 
-	describe("one record, one hand: the search tells", () => {
+	describe("one write per key at a time: the random search reports", () => {
 		const hang = ({ world }: Desk): void => {
 			world.faults.add({ service: "DataStore", key: KEY, effect: "hang", count: 1 });
 		};
 
-		it("a write that is sent while one of the same record and server is under way", () => {
+		it("a write that is sent while the same server has one in flight for that record", () => {
 			breaks(
 				"S1 writes it while its write of 1.000 is under way",
 				(desk) => {
@@ -509,7 +509,7 @@ export = () => {
 			);
 		});
 
-		it("a write that overtakes one which has been without an answer for less than 5 s", () => {
+		it("a write that overtakes one that has waited less than 5 s for its response", () => {
 			breaks(
 				"S1 writes it while its write of 6.000 is under way",
 				(desk) => {
@@ -531,7 +531,7 @@ export = () => {
 		});
 	});
 
-	describe("messages: the search tells", () => {
+	describe("messages: the random search reports", () => {
 		const letter = ({ oracle, s1 }: Desk, isPlain = true) =>
 			oracle.letters.begin({ key: KEY, server: s1, isPlain }).id;
 		const inbox = (...ids: ReadonlyArray<number>) => ({
@@ -541,7 +541,7 @@ export = () => {
 			desk.write(desk.record(desk.lock("a"), {}, inbox(letter(desk), letter(desk))));
 		};
 
-		it("rule 9.1: one that is lost, that counts twice, or that counts and still waits", () => {
+		it("rule 9.1: a message that is lost, applied twice, or applied but still in the inbox", () => {
 			breaks("letter 2 is lost", waits, (desk) => desk.write(desk.record(desk.lock("a"), {}, inbox(1))));
 			const taken = (letters: ReadonlyArray<number>, ...left: ReadonlyArray<number>) => {
 				return (desk: Desk) => desk.write(desk.record(desk.lock("a", { Seq: 1 }), { letters }, inbox(...left)));
@@ -550,13 +550,13 @@ export = () => {
 			breaks("letter 1 waits, and counts already", waits, taken([1], 1, 2));
 		});
 
-		it("rule 9.5: one that overtakes an earlier one of its sender", () => {
+		it("rule 9.5: a message that overtakes an earlier one from the same sender", () => {
 			breaks("letter 1 comes after a later one of its sender", waits, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { letters: [2, 1] })),
 			);
 		});
 
-		it("rule 9.2: one that is called sent and is not there, or called failed and is", () => {
+		it("rule 9.2: a send that returns success without being stored, or failure although it is stored", () => {
 			breaks("letter 3 was called sent, and is not", waits, (desk) => {
 				letter(desk);
 				desk.oracle.letters.tell(desk.oracle.letters.all[2], "sent");
@@ -566,7 +566,7 @@ export = () => {
 			);
 		});
 
-		it("rules 10.2, 10.3: one that counts without its transaction, or waits for a marker that is gone", () => {
+		it("rules 10.2, 10.3: a message that is applied without its transaction, or waits for a removed marker", () => {
 			const bound = (desk: Desk): void => {
 				const Inbox = [{ Id: "1~1", Name: "letter", Value: letter(desk, false), Tx: "tx" }];
 				desk.write(desk.record(desk.lock("a"), {}, { Inbox }));

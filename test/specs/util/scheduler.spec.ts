@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("comes late by its jitter at most, differently each time, and keeps its rhythm", () => {
+		it("is delayed by a random time up to its jitter, without drifting", () => {
 			simulate({}, (world) => {
 				const scheduler = new Scheduler(world.startServer().platform);
 				const runs = note(world, scheduler, { jitterSeconds: 3 });
@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("does not run again once cancelled, also by itself, and harms no other", () => {
+		it("stops once it is cancelled, even by itself, without affecting other jobs", () => {
 			simulate({}, (world) => {
 				const scheduler = new Scheduler(world.startServer().platform);
 				let runs = 0;
@@ -79,7 +79,7 @@ export = () => {
 			});
 		});
 
-		it("cancelled by one that runs before it in the same moment does not run", () => {
+		it("does not run if an earlier job of the same frame cancels it", () => {
 			simulate({}, (world) => {
 				const scheduler = new Scheduler(world.startServer().platform);
 				let runs = 0;
@@ -103,7 +103,7 @@ export = () => {
 			});
 		});
 
-		it("that yields past its period never overlaps itself, is reported, and goes on in rhythm", () => {
+		it("that yields past its period is reported, never overlaps itself, and keeps its schedule", () => {
 			withServer({}, (server, world) => {
 				const scheduler = new Scheduler(server.platform);
 				let running = 0;
@@ -128,7 +128,7 @@ export = () => {
 			});
 		});
 
-		it("that never returns stops nobody else", () => {
+		it("that never returns does not stop other jobs", () => {
 			simulate({}, (world) => {
 				const scheduler = new Scheduler(world.startServer().platform);
 				note(world, scheduler, {}, () => coroutine.yield());
@@ -138,7 +138,7 @@ export = () => {
 			});
 		});
 
-		it("makes up for a pause of its server with one run", () => {
+		it("runs only once to catch up after its server was frozen", () => {
 			withServer({}, (server, world) => {
 				const scheduler = new Scheduler(server.platform);
 				const runs = note(world, scheduler, {});
@@ -151,7 +151,7 @@ export = () => {
 			});
 		});
 
-		it("can schedule others from within", () => {
+		it("can schedule other jobs while it runs", () => {
 			simulate({}, (world) => {
 				const scheduler = new Scheduler(world.startServer().platform);
 				let inner: Array<number> | undefined;
@@ -176,8 +176,8 @@ export = () => {
 		});
 	});
 
-	describe("priorities", () => {
-		it("order jobs that are due together; equals keep their order", () => {
+	describe("job priorities", () => {
+		it("order the jobs that are due together, and equal priorities keep their order", () => {
 			simulate({}, (world) => {
 				const scheduler = new Scheduler(world.startServer().platform);
 				const order = new Array<string>();
@@ -193,7 +193,7 @@ export = () => {
 			});
 		});
 
-		it("leave background jobs to a later frame where this one is full, but never critical ones", () => {
+		it("defer background jobs if the frame's time is used up, but never critical ones", () => {
 			simulate({}, (world) => {
 				const { scheduler, work } = withBusyClock(world.startServer());
 				const frames = new Map<string, number>();
@@ -230,8 +230,8 @@ export = () => {
 		});
 	});
 
-	describe("the end of a scheduler", () => {
-		it("comes with stop: nothing runs any more, and nothing is left on the clock", () => {
+	describe("a scheduler", () => {
+		it("runs no job and leaves no timer after stop", () => {
 			simulate({}, (world) => {
 				const scheduler = new Scheduler(world.startServer().platform);
 				const runs = note(world, scheduler, {});
@@ -243,7 +243,7 @@ export = () => {
 			});
 		});
 
-		it("comes with its server", () => {
+		it("stops when its server ends", () => {
 			withServer({}, (server, world) => {
 				const runs = note(world, new Scheduler(server.platform), {});
 				world.wait(11);

@@ -6,7 +6,7 @@ import { Game } from "../game";
 
 // test/luau/scriptTimeouts.spec.luau covers timeouts in a game's functions.
 export = () => {
-	it("rule E29: cleanups run once, innermost first, and only after their thread has died", () =>
+	it("rule E29: cleanups after a script timeout run once, innermost first, and only after their thread has ended", () =>
 		simulate({}, (world) => {
 			const server = world.startServer();
 			const { platform, task: taskLibrary } = server;

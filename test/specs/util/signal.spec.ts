@@ -15,7 +15,7 @@ export = () => {
 			});
 		});
 
-		it("calls nobody after a disconnect, not even in the fire under way", () => {
+		it("does not call a disconnected handler, even during the current fire", () => {
 			withServer({}, (server) => {
 				const signal = new Signal<[]>(server.platform.task);
 				const heard = new Array<string>();
@@ -35,7 +35,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a handler connected during a fire to the next one", () => {
+		it("does not call a handler that is connected during a fire until the next fire", () => {
 			withServer({}, (server) => {
 				const signal = new Signal<[]>(server.platform.task);
 				let late = 0;
@@ -47,7 +47,7 @@ export = () => {
 			});
 		});
 
-		it("calls a handler of once a single time, though it fires the signal itself", () => {
+		it("calls a once handler a single time, even if that handler fires the signal", () => {
 			withServer({}, (server) => {
 				const signal = new Signal<[]>(server.platform.task);
 				let calls = 0;
@@ -60,7 +60,7 @@ export = () => {
 			});
 		});
 
-		it("is held up by no handler that yields or throws", () => {
+		it("is not blocked by a handler that yields or throws", () => {
 			simulate({}, (world) => {
 				world.expectThreadErrors.push("broken handler");
 				const server = world.startServer();
@@ -75,7 +75,7 @@ export = () => {
 			});
 		});
 
-		it("lets go of all handlers at once", () => {
+		it("can disconnect all handlers at once", () => {
 			withServer({}, (server) => {
 				const signal = new Signal<[]>(server.platform.task);
 				let calls = 0;

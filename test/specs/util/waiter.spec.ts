@@ -3,7 +3,7 @@ import { withServer } from "../../../kit/cloud/simulate";
 
 // The one-shot event that calls under way wait on.
 export = () => {
-	describe("a waiter", () => {
+	describe("Waiter, a one-shot event,", () => {
 		it("wakes every waiting thread with the value, in the order of waiting", () => {
 			withServer({}, (server, world) => {
 				const waiter = new Waiter<string>(server.platform);
@@ -18,7 +18,7 @@ export = () => {
 			});
 		});
 
-		it("answers at once when it is resolved, and keeps the first value", () => {
+		it("returns at once if it is already resolved, and keeps the first value", () => {
 			withServer({}, (server, world) => {
 				const waiter = new Waiter<number>(server.platform);
 				waiter.resolve(1);
@@ -30,7 +30,7 @@ export = () => {
 			});
 		});
 
-		it("answers undefined when the time is up, and a later value disturbs nobody", () => {
+		it("returns undefined on a timeout, and does not resume that thread for a later value", () => {
 			withServer({}, (server, world) => {
 				const waiter = new Waiter<number>(server.platform);
 				const before = world.now();
@@ -45,7 +45,7 @@ export = () => {
 			});
 		});
 
-		it("wakes a thread once where the value comes first and the time would be up later", () => {
+		it("resumes a thread only once if the value arrives before its timeout", () => {
 			withServer({}, (server, world) => {
 				const waiter = new Waiter<number>(server.platform);
 				let woken: number | undefined;
@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a thread that was cancelled meanwhile alone", () => {
+		it("does not resume a thread that was cancelled meanwhile", () => {
 			withServer({}, (server, world) => {
 				const waiter = new Waiter<number>(server.platform);
 				let woken = 0;

@@ -21,7 +21,7 @@ function overHttp(players: number, body: (town: Town, world: World) => void): vo
 }
 
 export = () => {
-	it("Http: 70 players of a crashed server are back in 14 s", () => {
+	it("with httpBackend, 70 players of a crashed server rejoin within 14 s", () => {
 		overHttp(70, (town, world) => {
 			town.build(5);
 			town.beat();
@@ -31,7 +31,7 @@ export = () => {
 		});
 	});
 
-	it("Http: 70 players of a closing server are back in 5 s", () => {
+	it("with httpBackend, 70 players of a closing server rejoin within 5 s", () => {
 		overHttp(70, (town, world) => {
 			town.build(5);
 			const since = world.now();
@@ -41,7 +41,7 @@ export = () => {
 		});
 	});
 
-	it("Http: saves that shorten tails leave requests for joins [long]", () => {
+	it("with httpBackend, early saves that shrink the log leave enough requests for joins [long]", () => {
 		overHttp(50, (town, world) => {
 			for (let coins = 1; coins <= 25; coins++) {
 				town.build(coins, 6000);
@@ -51,7 +51,7 @@ export = () => {
 		});
 	});
 
-	it("a migration of large records leaves no gap on a new server whose players play at once [long]", () => {
+	it("the log keeps up on a new server whose players edit right after their large records are migrated [long]", () => {
 		for (const joinsAt of [0, 2.7])
 			simulate({ profile: "live" }, (world) => {
 				const migrate = (data: unknown) => ({ ...(data as Plot), coins: 2 });

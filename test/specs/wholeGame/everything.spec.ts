@@ -4,7 +4,7 @@ import { must } from "../assertions";
 import { Realm } from "./realm";
 
 export = () => {
-	it("a game that uses everything at once loses nothing in a crash, a shutdown and an outage of each store [long]", () => {
+	it("a game that uses all features at once loses nothing in a crash, a shutdown and an outage of each store [long]", () => {
 		simulate({ seed: 1, profile: "live" }, (world) => {
 			const realm = new Realm(world, { itemBytes: 400, actionSeconds: 5 });
 			let zone = realm.open([1, 2, 3, 4, 5, 6]);

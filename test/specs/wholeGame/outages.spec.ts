@@ -34,7 +34,7 @@ export = () => {
 			const plan: OutageCase = { ...each, troubleSeconds: 70, players: 6, pace: "calm" };
 			const title = `${library}, ${plan.trouble}, ${plan.event}`;
 
-			it(`${title}: the targets hold`, () => {
+			it(`${title}: the game stays within the outage benchmark's limits`, () => {
 				same(
 					missesOf(playCase(plan, 1, today), targetsOf(plan, library === "Drop-in")).join(),
 					"",
@@ -42,7 +42,7 @@ export = () => {
 				);
 			});
 
-			it(`${title}: beside 7bb660d2, no more is lost than between two servers of that release [long]`, () => {
+			it(`${title}: a mix with release 7bb660d2 loses no more than two servers of that release [long]`, () => {
 				const { create } = releasedModule("7bb660d2", "dropIn", "profileStore") as typeof DropIn;
 				const old =
 					library === "DataDriver"
@@ -71,7 +71,7 @@ export = () => {
 	}
 
 	for (const library of ["DataDriver", "Drop-in"] as const) {
-		it(`${library}: an outage that ends late in a shutdown brings all players back to one moment [long]`, () => {
+		it(`${library}: if an outage ends late in a shutdown, all players' data is recovered as of the same moment [long]`, () => {
 			const plan: OutageCase = { ...CASES[5], troubleSeconds: 60, players: 12, pace: "busy" };
 			const open = PET_STORES[library];
 			for (const outageEndSeconds of [25, 26, 27]) {
@@ -96,7 +96,7 @@ export = () => {
 		});
 	}
 
-	it("the pet game finds the duplicates of 7bb660d2 [long]", () => {
+	it("the outage benchmark detects the dupes that release 7bb660d2 had [long]", () => {
 		const plan: OutageCase = { ...CASES[0], troubleSeconds: 150, players: 12, pace: "calm" };
 		const result = playCase(plan, 1, onDriver(released("7bb660d2")));
 		must(result.duplicated + result.destroyed > 0, "no pet is duplicated or destroyed");
