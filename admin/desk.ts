@@ -135,7 +135,9 @@ export class Desk {
 		return this.withTarget(who, unixSeconds, options, restoreSnapshot);
 	}
 
-	/** Undoes the restore with `id`, or else the last one. Errors: `not_found`, and those of {@link restoreSnapshot}. */
+	/**
+	 * Undoes the restore with `id`, or else the last one. Errors: `not_found`, and those of {@link restoreSnapshot}.
+	 */
 	public undo(who: number | string, id?: string): Result<Restored> {
 		return this.withTarget(who, undefined, { id }, restoreSnapshot);
 	}

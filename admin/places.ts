@@ -62,7 +62,10 @@ export function openCloudDesk(platform: Platform, names: DeskNames, place: OpenC
 	};
 }
 
-/** Opens a `Desk` for Baton's record server. Game servers are reached through Open Cloud, if `place` is given. Does not yield. */
+/**
+ * Opens a `Desk` for Baton's record server. Game servers are reached through Open Cloud, if `place` is given. Does not
+ * yield.
+ */
 export function recordServerDesk(platform: Platform, names: DeskNames, url: string, place?: OpenCloudPlace): OpenDesk {
 	const pace = new RequestSpacer(platform);
 	const cloud = place !== undefined ? cloudOf(platform, place, pace) : undefined;

@@ -36,8 +36,8 @@ function livesOn(changed: ReadonlyArray<object>, open: ReadonlyArray<ScannedSess
 
 /**
  * Finds the drop-in profiles that a commit's function changes although the game did not pass them to the commit
- * (`listed`), and adds them to it through `unlisted`. Call this before the function runs, and call the returned function
- * afterwards. Does not yield.
+ * (`listed`), and adds them to it through `unlisted`. Call this before the function runs, and call the returned
+ * function afterwards. Does not yield.
  */
 export function watchUnlisted(
 	platform: Platform,

@@ -14,7 +14,7 @@ import { Operation } from "../util/threads/operation";
 import { loadedKey } from "./escrowErrors";
 import { KeyRequest, KeyUpdate, KeyUpdateInput, updateKey, updateMissingKey } from "./keyUpdate";
 
-/** An `KeyRequest` whose `grantedOn` is updated by each transform run that grants it. */
+/** A `KeyRequest` whose `grantedOn` is updated by each transform run that grants it. */
 export interface TrackedRequest extends KeyRequest {
 	grantedOn?: number;
 }

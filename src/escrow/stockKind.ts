@@ -10,8 +10,8 @@ import { nextSerial, ShardData, shardKey, Shards, StockSize } from "./shards";
 import { SharedKeys } from "./sharedKeys";
 
 /**
- * The `EscrowKind` for `Baton.stock`. Each shard sells its own serial numbers, and a request tries shards until one has a
- * unit left.
+ * The `EscrowKind` for `Baton.stock`. Each shard sells its own serial numbers, and a request tries shards until one has
+ * a unit left.
  */
 export class StockKind implements EscrowKind {
 	public readonly shards: Shards;

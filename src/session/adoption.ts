@@ -14,8 +14,8 @@ export interface ReacquireHooks {
 	/** Returns an error if the session must not continue, because its player has left or the driver is closing. */
 	readonly unwanted: () => BatonError | undefined;
 	/**
-	 * Marks a released session's key as open on this server again, and returns the `ConditionVariable` that wakes the threads
-	 * waiting for that key. Fails if the key is in use.
+	 * Marks a released session's key as open on this server again, and returns the `ConditionVariable` that wakes the
+	 * threads waiting for that key. Fails if the key is in use.
 	 */
 	readonly reopen: () => Result<ConditionVariable>;
 	/** Called when `reacquire` finishes, with its error if it failed. */

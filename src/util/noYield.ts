@@ -62,7 +62,10 @@ export interface Closable {
 /** The drafts that running callbacks have open, innermost last. */
 export const openDrafts: Array<Closable> = [];
 
-/** Closes all of {@link openDrafts} but the first `count`. {@link noYield} does so when its callback returns, throws or yields. */
+/**
+ * Closes all of {@link openDrafts} but the first `count`. {@link noYield} does so when its callback returns, throws or
+ * yields.
+ */
 export function closeOpenDrafts(count: number): void {
 	while (openDrafts.size() > count) {
 		// Close it first, since a script timeout can occur between any two calls.

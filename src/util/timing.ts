@@ -103,8 +103,8 @@ export const HANDOFF = {
 /** The write-ahead log. */
 export const TAILS = {
 	/**
-	 * How long a save waits for a write of the primary log or the spill log. `WriteAheadLog.writeAhead` extends this while the
-	 * service is slow (rule T3.3).
+	 * How long a save waits for a write of the primary log or the spill log. `WriteAheadLog.writeAhead` extends this
+	 * while the service is slow (rule T3.3).
 	 */
 	hold: { primary: 1.2, spill: 5 },
 	/** The timeout of a request to the primary log, including retries. An update takes two round trips. */

@@ -23,7 +23,10 @@ function sourceOf(compiled: string, path: string): string {
 	return readFileSync(found, "utf8");
 }
 
-/** Returns `admin` and the modules that it imports as one Luau chunk. `compiled` is where the test place was compiled to. */
+/**
+ * Returns `admin` and the modules that it imports as one Luau chunk. `compiled` is where the test place was compiled
+ * to.
+ */
 export function deskBundle(compiled: string): string {
 	const modules = new Map<string, string>([
 		["runtime", RUNTIME],

@@ -59,7 +59,7 @@ function sealData(raw: string): string {
 	return `{${own === "" ? "" : `${sealed(FIELDS_SEAL, own)},`}${ENVELOPE}:${sealEnvelope(envelope.value)}}`;
 }
 
-/** Returns jSON from a store, with the game's data sealed. Any other text stays as it is. */
+/** Returns JSON from a store, with the game's data sealed. Any other text stays as it is. */
 export function seal(text: string): string {
 	/** The last string seen at each nesting level, which is the key of any bracket that follows it. */
 	const path: Array<string> = [];

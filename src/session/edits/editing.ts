@@ -48,7 +48,9 @@ export interface JoinedDraft {
 
 /** A profile that can redirect its calls to a draft, while a function of the game is changing that draft. */
 export interface DraftOwner {
-	/** Redirects those calls to `draft`, a writable copy of `base`, until `closeOpenDrafts` closes it. Does not yield. */
+	/**
+	 * Redirects those calls to `draft`, a writable copy of `base`, until `closeOpenDrafts` closes it. Does not yield.
+	 */
 	openDraft(draft: object, base: object, sources: Sources): JoinedDraft;
 }
 
