@@ -47,7 +47,7 @@ function tipOf({ counters }: Shop) {
 	return counters.message("tip", (data, coins: number) => ({ ...data, coins: data.coins + coins }));
 }
 
-/** Sends to so many keys in one frame. Returns what counts those that are answered as stored. */
+/** Sends to `count` keys in one frame. Returns a function that counts the successful sends. */
 function flood(shop: Shop, count: number, tip = tipOf(shop)): () => number {
 	const store = shop.players as unknown as { MessageAsync(key: string, message: object): boolean };
 	let stored = 0;
@@ -74,7 +74,7 @@ export = () => {
 		[300_000, "close", 75],
 		[700_000, "save", 75],
 	] as const) {
-		it(`rule E13: servers that ${how} a key of ${bytes} bytes let a transaction in [long]`, () =>
+		it(`rule E13: a transaction succeeds while four servers repeatedly ${how} its ${bytes}-byte lockless key [long]`, () =>
 			play((shop, world) => {
 				fillBank(world, bytes);
 				for (let servers = 0; servers < 4; servers++) {
@@ -88,7 +88,7 @@ export = () => {
 	}
 
 	for (const what of ["transactions", "escrows"]) {
-		it(`rule E13: ${what} without end let a flush in [long]`, () =>
+		it(`rule E13: a flush succeeds within 75 s while another server runs nonstop ${what} on the key [long]`, () =>
 			play((shop, world) => {
 				fillBank(world, 300_000);
 				const deposit = () => shop.deposit.run(shop.ann.profile, BANK, { tag: "d", coins: 1 });
@@ -99,7 +99,7 @@ export = () => {
 			}));
 	}
 
-	it("rule E13: a closing server's flush gives way no longer", () =>
+	it("rule E13: shutdown stores lockless edits that were waiting for the key's write quota", () =>
 		play((shop, world) => {
 			fillBank(world, 700_000);
 			for (let saves = 0; saves < 3; saves++) {
@@ -110,7 +110,7 @@ export = () => {
 			same((recordOf(world, "Counters", BANK)!.Data as Counter).coins, 3, "the coins");
 		}));
 
-	it("rule X21: a stock with more shards than the server has reads is counted, once and again", () =>
+	it("rule X21: left() returns and refreshes the count of a stock whose shards exceed the read budget", () =>
 		play(
 			(shop, world) => {
 				const counts = new Array<number | string>();
@@ -128,7 +128,7 @@ export = () => {
 			{ count: 1000, shards: 200 },
 		));
 
-	it("rule X21: such a count holds nobody up", () =>
+	it("rule X21: left() on a stock of 200 shards does not block sales, saves, joins or peeks", () =>
 		play(
 			(shop, world) => {
 				shop.server.spawn(() => shop.sword.left());
@@ -139,7 +139,7 @@ export = () => {
 		));
 
 	for (const api of ["driver", "ProfileStore"] as const) {
-		it(`rule X21: a flood of a ${api}'s messages holds nobody up, and all arrive`, () =>
+		it(`rule X21: 250 ${api} messages sent at once all arrive, and do not block sales, saves or joins`, () =>
 			play(
 				(shop, world) => {
 					const stored = flood(shop, 250);
@@ -150,7 +150,7 @@ export = () => {
 				{ api },
 			));
 
-		it(`rule X21: a ${api}'s messages take the last requests of a closing server`, () =>
+		it(`rule X21: shutdown uses the remaining request budget to send queued ${api} messages`, () =>
 			play(
 				(shop, world) => {
 					const stored = flood(shop, 140);
@@ -162,7 +162,7 @@ export = () => {
 				{ api },
 			));
 
-		it(`a server that closes with a ${api}'s messages in line says so`, () =>
+		it(`a server that shuts down with ${api} messages still queued warns with messages_unsent`, () =>
 			play(
 				(shop, world) => {
 					const stored = flood(shop, 300);
@@ -175,7 +175,7 @@ export = () => {
 				{ api },
 			));
 
-		it(`rule X21: a ${api}'s messages leave a full server its last saves [long]`, () =>
+		it(`rule X21: 1,500 queued ${api} messages do not prevent the release of 50 players at shutdown [long]`, () =>
 			play(
 				(shop, world) => {
 					for (const user of $range(2, 50)) shop.server.run(() => shop.enter(user));
@@ -191,7 +191,7 @@ export = () => {
 			));
 	}
 
-	it("a driver's close warns of messages in line, and they are sent later", () =>
+	it("driver.close warns about queued messages, which are still sent afterwards", () =>
 		play((shop, world) => {
 			const stored = flood(shop, 300);
 			world.wait(3);
@@ -200,7 +200,7 @@ export = () => {
 			world.waitUntil(() => stored() === 300, 200);
 		}));
 
-	it("rule E13: a flush that waits does not hold up its own server's transaction", () =>
+	it("rule E13: a flush that waits for the key's write quota does not block its server's fetch or transaction", () =>
 		play((shop, world) => {
 			fillBank(world, 300_000);
 			repeatOn(shop, 1, () => flushCoin(shop));
@@ -211,7 +211,7 @@ export = () => {
 			within(world, 8, "the transaction", () => shop.server.run(() => payByLock(shop)));
 		}));
 
-	it("rule X21: messages keep a share while others use up the requests", () =>
+	it("rule X21: messages are still sent while other requests keep the request budget low", () =>
 		play((shop, world) => {
 			shop.counter();
 			shop.server.dataStores.GetRequestBudgetForRequestType = () => 3;
@@ -220,7 +220,7 @@ export = () => {
 			world.waitUntil(() => stored() === 5, 15);
 		}));
 
-	it("rule X21: a transaction's message takes the waiting ones of its key along", () =>
+	it("rule X21: a transaction's ctx.send does not wait behind queued messages to the same key", () =>
 		play((shop, world) => {
 			const [payer, tip] = [shop.ann.profile as Profile<Wallet>, tipOf(shop)];
 			flood(shop, 250, tip);

@@ -43,9 +43,9 @@ function withTwo(updateCache: Switches["updateCache"], body: (one: Game, other: 
 
 export = () => {
 	for (const updateCache of CACHES) {
-		describe(`rule 0.4: no answer rests on a cached copy (${updateCache})`, () => {
+		describe(`rule 0.4: no result relies on Roblox's cached copy of a key (cache: ${updateCache})`, () => {
 			for (const earlier of ["read", "update", "another backend", "the game"]) {
-				it(`a covered withdrawal is granted, after a look by: ${earlier}`, () =>
+				it(`update writes on the newest value although an older one was cached by: ${earlier}`, () =>
 					withBank({ updateCache }, (bank, world, { platform }) => {
 						if (earlier === "read") bank.read("k", true);
 						else if (earlier === "update") bank.update("k", withdraw);
@@ -58,7 +58,7 @@ export = () => {
 					}));
 			}
 
-			it("a refusal names what is stored now, and has not written", () =>
+			it("a cancelled update reports the stored value, not the cached one, and writes nothing", () =>
 				withBank({ updateCache }, (bank, world) => {
 					bank.read("k", true);
 					world.store("Bank").set("k", 2);
@@ -66,7 +66,7 @@ export = () => {
 					same(`${wrote} ${report} ${mayHaveWritten}`, "false 2 false", "the answer");
 				}));
 
-			it("a key that was missing, or removed, is found again", () =>
+			it("update finds a key that was created after being cached as missing or removed", () =>
 				withBank({ updateCache, cacheMissing: true }, (bank, world) => {
 					bank.read("new", true);
 					bank.remove!("k");
@@ -76,7 +76,7 @@ export = () => {
 					}
 				}));
 
-			it("a transform that throws on the copy alone is no error", () =>
+			it("update succeeds if its transform throws only on the outdated cached value", () =>
 				withBank({ updateCache }, (bank, world) => {
 					bank.read("k", true);
 					world.store("Bank").set("k", 8);
@@ -85,7 +85,7 @@ export = () => {
 					).unwrap();
 				}));
 
-			it("a late read that puts an old copy back changes nothing", () =>
+			it("update sees the newest value after a slow read has put an older one in the cache", () =>
 				withBank({ updateCache }, (bank, world, server) => {
 					const late = { op: "GetAsync", effect: "delay", stage: "respond", seconds: 6, count: 1 } as const;
 					world.faults.add({ service: "DataStore", ...late });
@@ -96,14 +96,14 @@ export = () => {
 					same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
 				}));
 
-			it("a check that fails is an error, and no refusal", () =>
+			it("update returns a retryable error if the read that verifies its cancel fails", () =>
 				withBank({ updateCache }, (bank, world) => {
 					bank.read("k", true);
 					world.faults.add({ service: "DataStore", op: "GetAsync", effect: "failBefore" });
 					same(failureOf(bank.update("k", withdraw)).retryable, true, "retryable");
 				}));
 
-			it("a call that cannot have met the cache costs one request, and so does a write", () =>
+			it("update needs no verifying read if it writes, or if the key cannot be cached", () =>
 				withBank({ updateCache }, (bank, world, server) => {
 					bank.update("k", withdraw).unwrap();
 					server.task.wait(4.1);
@@ -112,7 +112,7 @@ export = () => {
 					same(requests(world, 0), "UpdateAsync, UpdateAsync, UpdateAsync", "the requests");
 				}));
 
-			it("a load and a restore work after a peek and a release elsewhere", () =>
+			it("load and restoreAt succeed after peek has cached a lock that another server then released", () =>
 				withTwo(updateCache, (one, other, world) => {
 					for (const call of ["load", "restoreAt"]) {
 						const held = one.load();
@@ -123,7 +123,7 @@ export = () => {
 					}
 				}));
 
-			it("a lockless save works after a fetch and a release elsewhere", () =>
+			it("a lockless save succeeds after fetch has cached a lock that another server then released", () =>
 				withTwo(updateCache, (one, other) => {
 					const held = one.load("Guild");
 					const guild = other.run(() => other.driver.lockless("Guild")).unwrap();
@@ -134,7 +134,7 @@ export = () => {
 					same(one.coins("Guild"), 1, "the coins");
 				}));
 
-			it("a transaction that meets another's lock follows it within 2 s", () =>
+			it("a transaction that waits for another server's transaction on a key commits within 2 s of it", () =>
 				withTwo(updateCache, (one, other, world) => {
 					const started = [one, other].map((host, index) => {
 						const { profile } = host.join(index + 1);
@@ -155,7 +155,7 @@ export = () => {
 					must(after < 2, `${after} s after the first`);
 				}));
 
-			it("a save after a peek that was answered late kicks nobody", () =>
+			it("a save succeeds and kicks nobody after a slow peek returns the record from before the load", () =>
 				withTwo(updateCache, (one, _other, world) => {
 					one.release(one.load()).unwrap();
 					one.fault({ op: "GetAsync", effect: "delay", stage: "respond", seconds: 3, count: 1 });
@@ -170,7 +170,7 @@ export = () => {
 		});
 	}
 
-	it("rule 0.4: a transform that takes long does not hide that the game's own read was cached", () =>
+	it("rule 0.4: update detects a value cached by the game's own GetAsync, even with a slow transform", () =>
 		withBank({}, (_bank, world, { platform }) => {
 			let busy = 0;
 			const slowed = { ...platform, shared: new Map<unknown, object>(), clock: () => platform.clock() + busy };
@@ -183,7 +183,7 @@ export = () => {
 			same(answer.unwrap().report, 8, "what it has found");
 		}));
 
-	it("rule 0.4: a poll of a cached key costs one read", () =>
+	it("rule 0.4: a cancelled update of a cached key costs one GetAsync and no other request", () =>
 		withBank({}, (bank, world) => {
 			bank.update("k", withdraw).unwrap();
 			const since = world.now();
@@ -191,7 +191,7 @@ export = () => {
 			same(requests(world, since), "GetAsync", "the requests");
 		}));
 
-	it("rule 0.4: an update that is slow enough to be overtaken does not start again", () =>
+	it("rule 0.4: an update whose verifying read takes 6 s returns a retryable error instead of restarting", () =>
 		withBank({}, (bank, world, server) => {
 			bank.read("k", true);
 			world.store("Bank").set("k", 20);
@@ -201,7 +201,7 @@ export = () => {
 			same(world.store("Bank").get("k"), 15, "what is left");
 		}));
 
-	it("rule 0.4: a version older than one that the server has seen is checked, however long ago that was", () =>
+	it("rule 0.4: update rereads the key when given a version older than one that the server wrote minutes ago", () =>
 		withBank({ updateBase: "older" }, (bank, world, server) => {
 			bank.update("k", () => ({ write: 8, userIds: [], metadata: {}, report: 0 })).unwrap();
 			server.task.wait(460);
@@ -209,7 +209,7 @@ export = () => {
 			same(world.store("Bank").get("k"), 3, "what is left");
 		}));
 
-	it("rule 0.4: so is one of the same millisecond", () => {
+	it("rule 0.4: a version counts as possibly outdated if the server has seen another from the same millisecond", () => {
 		const versions = ["older", "newer"].map((Version) => ({ Version, UpdatedTime: 1000 }) as KeyInfo);
 		for (const seen of [[1], [0, 1], [1, 0]]) {
 			let now = 0;
@@ -219,7 +219,7 @@ export = () => {
 		}
 	});
 
-	it("rule 0.4: so is a missing key that the server has written since its removal", () =>
+	it("rule 0.4: update rereads a key that appears missing although the server has written it since removing it", () =>
 		withBank({ updateBase: "older" }, (bank, _, server) => {
 			bank.remove!("k").unwrap();
 			server.task.wait(10);
@@ -228,7 +228,7 @@ export = () => {
 			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
 		}));
 
-	it("rule 0.4: a key that the server has removed, or has found missing, needs no read", () =>
+	it("rule 0.4: a cancelled update needs no verifying read if the server removed the key or found it missing", () =>
 		withBank({}, (bank, world, server) => {
 			const removals = [() => bank.remove!("k"), () => [world.store("Bank").remove("k"), bank.read("k", true)]];
 			for (const remove of removals) {
@@ -241,7 +241,7 @@ export = () => {
 			}
 		}));
 
-	it("rule 0.4: a trade that meets the version before its own prepare leaves no pointer without a journal", () =>
+	it("rule 0.4: a player loads with a trade's result although UpdateAsync gave the trade outdated versions", () =>
 		playWith({ switches: { updateBase: "older", updateCache: "off" } }, (host, world) => {
 			const [a, b] = [host.join(7).profile, host.join(8).profile];
 			world.wait(SETTLE_SECONDS);
@@ -251,7 +251,7 @@ export = () => {
 			same(cause?.type ?? profile!.data.coins, 1, "the load");
 		}));
 
-	it("rule 0.4: a call that was answered as cancelled writes nothing when it is run again", () =>
+	it("rule 0.4: a cancelled UpdateAsync writes nothing if Roblox runs it again later", () =>
 		withBank({ updateCache: "off", updateBase: "older" }, (bank, world, server) => {
 			bank.read("k", true);
 			world.store("Bank").set("k", 12);
@@ -261,7 +261,7 @@ export = () => {
 			same(world.store("Bank").get("k"), 7, "what is left");
 		}));
 
-	it("rule 0.4: the next update goes on where a slow one has stopped", () =>
+	it("rule 0.4: after a slow update fails on an outdated version, the next update sees the newest value", () =>
 		withBank({ updateBase: "older" }, (bank, world) => {
 			bank.read("k", true);
 			world.store("Bank").set("k", 8);
@@ -270,7 +270,7 @@ export = () => {
 			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
 		}));
 
-	it("rule 0.4: an outdated copy that no read renews is passed by a write that loses its race", () =>
+	it("rule 0.4: update writes once, on the newest value, even if UpdateAsync always starts from an outdated one", () =>
 		withBank({ updateCache: "off", updateBase: "older" }, (bank, world) => {
 			bank.read("k", true);
 			world.store("Bank").set("k", 8);

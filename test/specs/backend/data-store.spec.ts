@@ -23,8 +23,8 @@ function scene(body: (scene: Scene) => void, switches: Partial<Switches> = {}): 
 }
 
 export = () => {
-	describe("update", () => {
-		it("writes, reports, and tells the store's time in seconds", () => {
+	describe("the DataStore backend's update", () => {
+		it("writes, and returns the transform's report and the DataStore's time in seconds", () => {
 			scene(({ world, backend }) => {
 				expectWrote(backend.update("k", increment), 1);
 				const answer = backend.update("k", increment).unwrap();
@@ -34,7 +34,7 @@ export = () => {
 			});
 		});
 
-		it("rule 1.2: a run before the last may have landed, and the answer says so", () => {
+		it("rule 1.2: returns mayHaveWritten if an earlier run of the transform may have been stored", () => {
 			scene(({ world, backend }) => {
 				const once: Transform<boolean> = (value) =>
 					value === undefined
@@ -78,7 +78,7 @@ export = () => {
 			});
 		});
 
-		it("the last of several runs is the one that is reported", () => {
+		it("returns the last run's report if conflicts make the transform run several times", () => {
 			scene(({ world, backend }) => {
 				world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "conflict", times: 3, count: 1 });
 				let runs = 0;
@@ -92,7 +92,7 @@ export = () => {
 			});
 		});
 
-		it("a run that recognizes its own write reports that, and no failure", () => {
+		it("succeeds without writing again if the rerun transform finds its own write", () => {
 			scene(({ world, backend }) => {
 				world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "loseCommit", count: 1 });
 				const answer = backend
@@ -108,7 +108,7 @@ export = () => {
 			});
 		});
 
-		it("a lost answer is a failure that may be tried again, and says that it may have landed", () => {
+		it("returns a retryable error that says the write may have been stored if the response is lost", () => {
 			scene(({ world, backend }) => {
 				world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "loseAnswer", count: 1 });
 				const failure = failureOf(backend.update("k", increment));
@@ -118,7 +118,7 @@ export = () => {
 			});
 		});
 
-		it("a transform that throws writes nothing and is an error, both ways that Roblox may take it", () => {
+		it("writes nothing and returns an error if the transform throws, whether or not Roblox rethrows", () => {
 			for (const transformErrorPropagates of [false, true]) {
 				scene(
 					({ backend }) => {
@@ -134,7 +134,7 @@ export = () => {
 		});
 	});
 
-	describe("I5: an answer that cannot be true is an unknown outcome", () => {
+	describe("I5: an impossible UpdateAsync response counts as an unknown outcome", () => {
 		/** A backend over a store whose `UpdateAsync` runs the transform so many times and answers nothing. */
 		function nothingAfter(runs: number): Backend {
 			const { platform } = new World().startServer();
@@ -149,7 +149,7 @@ export = () => {
 			return dataStoreBackend({ platform: { ...platform, dataStores }, store: "Players" });
 		}
 
-		it("a transform that decided to write, and a store that answers nothing", () => {
+		it("update returns a retryable error if the transform wrote a value but UpdateAsync returns nil", () => {
 			const failure = failureOf(nothingAfter(1).update("k", increment));
 			expect(failure.kind).to.equal("retryable");
 			expectText(failure.message, "may have been stored");
@@ -157,13 +157,13 @@ export = () => {
 			expect(nothingAfter(1).update("k", look).unwrap().wrote).to.equal(false);
 		});
 
-		it("a store that answers without asking the transform", () => {
+		it("update returns a retryable error if UpdateAsync returns without running the transform", () => {
 			expect(failureOf(nothingAfter(0).update("k", look)).kind).to.equal("retryable");
 		});
 	});
 
-	describe("read", () => {
-		it("gives nothing where nothing is stored, and copies where something is", () => {
+	describe("the DataStore backend's read", () => {
+		it("returns undefined for a missing key, and a new copy of a stored value each time", () => {
 			scene(({ backend }) => {
 				expect(backend.read("k", true).unwrap()).to.equal(undefined);
 				backend.update("k", put({ list: [1, 2] })).unwrap();
@@ -174,7 +174,7 @@ export = () => {
 			});
 		});
 
-		it("fresh goes past the read cache", () => {
+		it("bypasses Roblox's read cache if fresh is true", () => {
 			simulate({ seed: 1 }, (world) => {
 				const reader = world.startServer();
 				const writer = world.startServer();
@@ -193,7 +193,7 @@ export = () => {
 	});
 
 	describe("scopes, removal and versions", () => {
-		it("keeps scopes apart", () => {
+		it("a key written in one scope is missing in another", () => {
 			scene(({ server, backend }) => {
 				const studio = dataStoreBackend({ platform: server.platform, store: "Players", scope: "Studio" });
 				backend.update("k", increment).unwrap();
@@ -201,7 +201,7 @@ export = () => {
 			});
 		});
 
-		it("removes", () => {
+		it("remove deletes the key", () => {
 			scene(({ backend }) => {
 				backend.update("k", increment).unwrap();
 				expect(backend.remove!("k").success).to.equal(true);
@@ -209,7 +209,7 @@ export = () => {
 			});
 		});
 
-		it("lists versions newest first, and reads one at a time", () => {
+		it("listVersions returns the newest first, and readAt returns the value at a given time", () => {
 			withServer({ seed: 1 }, (server, world) => {
 				const backend = dataStoreBackend({ platform: server.platform, store: "Players" });
 				const times = new Array<number>();
@@ -232,9 +232,9 @@ export = () => {
 		});
 	});
 
-	describe("errors, in both forms of their texts", () => {
+	describe("DataStore errors in Roblox's old and new message formats", () => {
 		for (const errorTexts of ["old", "new"] as const) {
-			it(`are classified in the ${errorTexts} form`, () => {
+			it(`outages and throttling are retryable, and invalid requests are not (${errorTexts} format)`, () => {
 				scene(
 					({ world, server, backend }) => {
 						const failing = world.faults.add({ service: "DataStore", effect: "failBefore" });
@@ -258,7 +258,7 @@ export = () => {
 				);
 			});
 
-			it(`Studio without API access is told in the ${errorTexts} form`, () => {
+			it(`update and read return noAccess in Studio without API access (${errorTexts} format)`, () => {
 				simulate({ seed: 1, switches: { errorTexts } }, (world) => {
 					const server = world.startServer({ isStudio: true, apiAccess: false });
 					const backend = dataStoreBackend({ platform: server.platform, store: "Players" });

@@ -33,7 +33,7 @@ export = () => {
 				});
 			});
 
-			it(`${kind}: keeps text as it is, and keys apart`, () => {
+			it(`${kind}: preserves special characters in values and keys`, () => {
 				scene(kind, (first) => {
 					const text = 'é "quoted" \\ / \n 😀';
 					first.update("a/b ?é", put({ text })).unwrap();
@@ -42,7 +42,7 @@ export = () => {
 				});
 			});
 
-			it(`${kind}: re-runs a transform that another write came before`, () => {
+			it(`${kind}: reruns a transform after a conflict, so that two servers lose no increment`, () => {
 				// Both counters run at once: each has read before the other has written.
 				const url = startWebServer(kind);
 				simulate({ seed: 2, profile: "live" }, (world) => {
@@ -62,7 +62,7 @@ export = () => {
 				});
 			});
 
-			it(`${kind}: removes under the record's ETag, and lists keys`, () => {
+			it(`${kind}: lists keys by prefix, and removes a record even if it is already gone`, () => {
 				scene(kind, (first) => {
 					for (const key of ["k", "k/1", "l"]) first.update(key, increment).unwrap();
 					expect(first.listKeys!("k").unwrap().join(" ")).to.equal("k k/1");
@@ -74,7 +74,7 @@ export = () => {
 		});
 	}
 
-	describe("the Http backend over real HTTP: what it refuses", () => {
+	describe("the Http backend over real HTTP, with a faulty server", () => {
 		it("is disabled by a server that ignores preconditions", () => {
 			scene("ignoring", (first) => {
 				const failure = failureOf(first.update("k", increment));
@@ -83,7 +83,7 @@ export = () => {
 			});
 		});
 
-		it("refuses records of a server that tells no ETag", () => {
+		it("fails to update a record that the server returns without an ETag", () => {
 			scene("untagged", (first) => {
 				expectWrote(first.update("k", increment), 1);
 				const failure = failureOf(first.update("k", increment));

@@ -42,8 +42,8 @@ function expectDisabled(faulty: Faulty, word: string, isFinal = true): void {
 }
 
 export = () => {
-	describe("records behind preconditions", () => {
-		it("creates with If-None-Match: *, changes with If-Match on the ETag", () => {
+	describe("the Http backend's reads and conditional writes", () => {
+		it("update creates a record with If-None-Match: *, and changes it with If-Match and its ETag", () => {
 			scene(({ api, backend }) => {
 				expectWrote(backend.update("k", increment), 1);
 				expectWrote(backend.update("k", increment), 2);
@@ -57,7 +57,7 @@ export = () => {
 			});
 		});
 
-		it("reads nothing where nothing is, and writes nothing where the transform keeps", () => {
+		it("read returns undefined for a missing key, and a cancelled update sends no PUT", () => {
 			scene(({ api, backend }) => {
 				expect(backend.read("k", true).unwrap()).to.equal(undefined);
 				const kept = backend.update("k", look).unwrap();
@@ -77,14 +77,14 @@ export = () => {
 			});
 		});
 
-		it("reads a text with an unescaped DEL", () => {
+		it("read accepts a JSON string with an unescaped DEL character", () => {
 			scene(({ api, backend }) => {
 				api.write(PATH, `{"value":"a${string.char(127)}"}`);
 				expect(backend.read("k", true).unwrap()?.value).to.equal(string.char(97, 127));
 			});
 		});
 
-		it("takes the ETag header in any case", () => {
+		it("update accepts an ETag header whose name is in lower case", () => {
 			scene(
 				({ backend }) => {
 					backend.update("k", increment).unwrap();
@@ -94,7 +94,7 @@ export = () => {
 			);
 		});
 
-		it("refuses a record without an ETag, or with a weak one", () => {
+		it("update and read fail on a record with a missing or weak ETag", () => {
 			for (const etag of ["none", "weak"] as const) {
 				scene(
 					({ api, backend }) => {
@@ -110,7 +110,7 @@ export = () => {
 			}
 		});
 
-		it("refuses an answer that is no record, and leaves it", () => {
+		it("update fails without writing if the response body is not a valid record", () => {
 			for (const body of ["not json", "[]", '{"userIds":[]}', '{"value":1,"userIds":["x"]}', '"text"']) {
 				scene(({ api, backend }) => {
 					api.write(PATH, body);
@@ -120,7 +120,7 @@ export = () => {
 			}
 		});
 
-		it("encodes stores, scopes and keys, so that none of them can point elsewhere", () => {
+		it("store names, scopes and keys are URL-encoded, so that they cannot change the path", () => {
 			simulate({ seed: 1 }, (world) => {
 				const api = new RecordServer();
 				world.services.web.serve(URL, api.handle);
@@ -139,8 +139,8 @@ export = () => {
 		});
 	});
 
-	describe("conflicts", () => {
-		it("412 re-runs the transform on what is stored then", () => {
+	describe("write conflicts on the Http backend", () => {
+		it("HTTP 412 makes update rerun the transform on the newest value", () => {
 			scene(({ api, backend }) => {
 				let others = 3;
 				api.beforeWrite = (path) => {
@@ -154,7 +154,7 @@ export = () => {
 			});
 		});
 
-		it("gives up for now when others never stop", () => {
+		it("update returns a retryable error if every attempt conflicts with another write", () => {
 			scene(({ api, backend }) => {
 				api.beforeWrite = (path) => {
 					if (path === PATH) api.writeValue(PATH, { n: 0 });
@@ -165,7 +165,7 @@ export = () => {
 			});
 		});
 
-		it("two servers that count at once lose nothing", () => {
+		it("two servers that increment one key concurrently lose no increment", () => {
 			simulate({ seed: 5, profile: "live" }, (world) => {
 				const api = new RecordServer();
 				world.services.web.serve(URL, api.handle);
@@ -184,7 +184,7 @@ export = () => {
 		});
 	});
 
-	describe("failures at the server and on the way", () => {
+	describe("the Http backend under server and network failures", () => {
 		it("sends nothing for as long as Retry-After says, a minute at most", () => {
 			for (const told of [3, 30, 3600]) {
 				scene(
@@ -198,7 +198,7 @@ export = () => {
 			}
 		});
 
-		it("sends again after 5xx, 429 and transport errors, with pauses", () => {
+		it("retries with pauses after HTTP 5xx and 429", () => {
 			scene(
 				({ world, api, backend }) => {
 					backend.update("k", increment).unwrap();
@@ -212,7 +212,7 @@ export = () => {
 			);
 		});
 
-		it("gives up after so many, and says that it may work later", () => {
+		it("returns a retryable error after three attempts fail with HTTP 500", () => {
 			scene(({ api, backend }) => {
 				backend.update("k", increment).unwrap();
 				api.faulty = { next: { GET: [500, 500, 500, 500] } };
@@ -223,7 +223,7 @@ export = () => {
 			});
 		});
 
-		it("does not send again what the API refuses", () => {
+		it("does not retry a write after HTTP 400 or 413", () => {
 			for (const status of [400, 413]) {
 				scene(({ api, backend }) => {
 					backend.update("k", increment).unwrap();
@@ -235,7 +235,7 @@ export = () => {
 			}
 		});
 
-		it("sends again what an API turns away after its probe", () => {
+		it("retries a write after HTTP 401, 403 or 404 if the API has worked before", () => {
 			for (const status of [401, 403, 404]) {
 				scene(({ api, backend }) => {
 					backend.update("k", increment).unwrap();
@@ -246,7 +246,7 @@ export = () => {
 			}
 		});
 
-		it("I5: a write whose answer is lost is recognized by the transform, not doubled", () => {
+		it("I5: a write whose response is lost is recognized by the transform and not applied twice", () => {
 			scene(({ world, api, backend }) => {
 				backend.update("k", put({ ids: ["a"] })).unwrap();
 				world.faults.add({ service: "Http", key: "PUT", effect: "loseAnswer", count: 1 });
@@ -258,7 +258,7 @@ export = () => {
 					})
 					.unwrap();
 				expect(answer.report).to.equal("mine");
-				// Found, not written now: whoever finds something else instead knows that it may have been there.
+				// The retry wrote nothing, but `mayHaveWritten` reports that the first attempt may have.
 				expect(answer.wrote).to.equal(false);
 				expect(answer.mayHaveWritten).to.equal(true);
 				expect(backend.update("k", look).unwrap().mayHaveWritten).to.equal(false);
@@ -266,7 +266,7 @@ export = () => {
 			});
 		});
 
-		it("a write that lands late is refused by its precondition when another came first", () => {
+		it("a write that arrives late fails its precondition and does not overwrite newer data", () => {
 			scene(({ world, api, backend }) => {
 				backend.update("k", increment).unwrap();
 				world.faults.add({ service: "Http", key: "PUT", effect: "landLate", seconds: 20, count: 1 });
@@ -277,7 +277,7 @@ export = () => {
 			});
 		});
 
-		it("a request that is never answered counts as failed after its time", () => {
+		it("a request without a response fails with a retryable error after timeoutSeconds per attempt", () => {
 			scene(
 				({ world, backend }) => {
 					backend.update("k", increment).unwrap();
@@ -293,7 +293,7 @@ export = () => {
 			);
 		});
 
-		it("a refusal after an unanswered write does not say that nothing was written", () => {
+		it("HTTP 400 after a lost response returns a retryable error, since the first write may be stored", () => {
 			scene(({ world, api, backend }) => {
 				backend.update("k", increment).unwrap();
 				world.faults.add({ service: "Http", key: "PUT", effect: "loseAnswer", count: 1 });
@@ -304,37 +304,37 @@ export = () => {
 			});
 		});
 
-		it("HTTP that is switched off is told, and not tried again", () => {
+		it("returns a non-retryable error while HttpService is disabled, and works once it is enabled", () => {
 			scene(({ world, backend }) => {
 				world.services.web.enabled = false;
 				const failure = failureOf(backend.update("k", increment));
 				expect(failure.retryable).to.equal(false);
 				expectText(failure.message, "not enabled");
-				// It was the game's settings and not the API: once they are mended, the backend works.
+				// The API was not at fault, so the backend works once HTTP is enabled.
 				world.services.web.enabled = true;
 				expectWrote(backend.update("k", increment), 1);
 			});
 		});
 	});
 
-	describe("the probe: an API that does not honour preconditions is not used (fails closed)", () => {
-		it("refuses one that ignores If-Match, If-None-Match, or creates for If-Match", () => {
+	describe("the Http backend's initial probe of an API's preconditions", () => {
+		it("rejects an API that ignores If-Match or If-None-Match, or creates a missing record despite If-Match", () => {
 			expectDisabled({ ignoresIfMatch: true }, "If-Match");
 			expectDisabled({ ignoresIfNoneMatch: true }, "If-None-Match");
 			expectDisabled({ createsForIfMatch: true }, "If-Match where there is no record");
 		});
 
-		it("refuses one that answers anything but 412", () => {
+		it("rejects an API that responds to a failed precondition with any status but 412", () => {
 			for (const failedStatus of [200, 204, 304, 400, 404, 405, 409, 428]) {
 				expectDisabled({ failedStatus }, `HTTP ${failedStatus}`, failedStatus < 300);
 			}
 		});
 
-		it("refuses one that takes no PUT", () => {
+		it("rejects an API that responds to PUT with 405", () => {
 			expectDisabled({ next: { PUT: [405, 405] } }, "405", false);
 		});
 
-		it("tries again after a refusal that may pass, at any of its requests", () => {
+		it("runs again on the next update if any of its requests got HTTP 401, 403 or 404", () => {
 			for (const PUT of [[401], [0, 403], [0, 0, 404], [0, 0, 0, 401]]) {
 				const status = PUT[PUT.size() - 1];
 				scene(
@@ -347,7 +347,7 @@ export = () => {
 			}
 		});
 
-		it("tries again when the API was merely down", () => {
+		it("runs again on the next update after HTTP 503", () => {
 			scene(({ api, backend }) => {
 				api.faulty = { next: { PUT: [503] } };
 				expect(failureOf(backend.update("k", increment)).retryable).to.equal(true);
@@ -355,7 +355,7 @@ export = () => {
 			});
 		});
 
-		it("runs once, however many come at once, and keeps away from the game's keys", () => {
+		it("runs only once for five concurrent updates, on its own CKProbe keys", () => {
 			scene(({ world, server, api, backend }) => {
 				let done = 0;
 				for (let index = 0; index < 5; index++) {
@@ -372,7 +372,7 @@ export = () => {
 	});
 
 	describe("secrets only through HttpService:GetSecret", () => {
-		it("sends the secret in its header, and nowhere else", () => {
+		it("every request has the secret in secretHeader, and an error message does not contain it", () => {
 			scene(
 				({ world, api, backend }) => {
 					world.services.web.setSecret("ApiKey", "hush");
@@ -392,7 +392,7 @@ export = () => {
 			);
 		});
 
-		it("says so when the experience has no such secret, and sends nothing", () => {
+		it("update returns an error that names a missing secret, and sends no request", () => {
 			scene(
 				({ api, backend }) => {
 					const failure = failureOf(backend.update("k", increment));
@@ -405,7 +405,7 @@ export = () => {
 			);
 		});
 
-		it("refuses headers with secrets in plain text, and its own headers", () => {
+		it("httpBackend throws for a plain-text secret in headers, a reserved header or an invalid option", () => {
 			expect(() => httpBackend({ url: URL, headers: { Authorization: "Bearer hush" } })).to.throw(
 				"Authorization, which carries a secret",
 			);
@@ -421,8 +421,8 @@ export = () => {
 		});
 	});
 
-	describe("removal is optional", () => {
-		it("does not take away what another wrote meanwhile without looking again", () => {
+	describe("the Http backend's optional remove", () => {
+		it("sends a second DELETE if a concurrent write makes the first fail its precondition", () => {
 			scene(
 				({ api, backend }) => {
 					backend.update("k", increment).unwrap();
@@ -441,7 +441,7 @@ export = () => {
 			);
 		});
 
-		it("is absent by default", () => {
+		it("is absent by default, as are versions and the store's clock", () => {
 			scene(({ backend }) => {
 				expect(backend.remove?.("k")).to.equal(undefined);
 				expect(backend.listVersions?.("k", 1)).to.equal(undefined);
@@ -450,7 +450,7 @@ export = () => {
 			});
 		});
 
-		it("sends DELETE where the API takes it; what is gone already is removed", () => {
+		it("sends DELETE, succeeds for a missing key, and fails on HTTP 405", () => {
 			scene(
 				({ api, backend }) => {
 					backend.update("k", increment).unwrap();

@@ -10,7 +10,7 @@ function open(world: World, shared?: MemoryRecords): Backend {
 }
 
 export = () => {
-	it("writes, keeps, reports, and carries user ids and metadata", () => {
+	it("the memory backend writes or cancels an update, and preserves user ids and metadata", () => {
 		const backend = open(new World());
 		expectWrote(backend.update("k", put({ n: 1 }, [7], { team: "red" })), true);
 		expectWrote(backend.update("k", increment), 2);
@@ -22,7 +22,7 @@ export = () => {
 		expect(backend.read("other", true).unwrap()).to.equal(undefined);
 	});
 
-	it("stores copies and gives copies", () => {
+	it("the memory backend copies values on both write and read", () => {
 		const backend = open(new World());
 		const value = { list: [1] };
 		backend.update("k", put(value)).unwrap();
@@ -40,7 +40,7 @@ export = () => {
 		expect(countOf(backend, "k")).to.equal(1);
 	});
 
-	it("keeps servers apart, and drivers of one server together; shared records join servers", () => {
+	it("the memory backend separates stores, scopes and servers, unless the servers share a MemoryRecords", () => {
 		const world = new World();
 		const server = world.startServer();
 		const context = { platform: server.platform, store: "Players" };
@@ -54,7 +54,7 @@ export = () => {
 		expectWrote(open(world, shared).update("k", increment), 2);
 	});
 
-	it("removes, lists versions newest first, and reads one at a time", () => {
+	it("the memory backend removes keys, lists versions newest first, and reads the value at a given time", () => {
 		const world = new World();
 		const server = world.startServer();
 		const backend = memoryBackend()({ platform: server.platform, store: "Players" });
@@ -85,7 +85,7 @@ export = () => {
 		expect(countOf(backend, "k")).to.equal(5);
 	});
 
-	it("has no store time", () => {
+	it("the memory backend has no clock of its own, so update returns no updatedTime", () => {
 		const backend = open(new World());
 		expect(backend.hasStoreTime).to.equal(false);
 		expect(backend.update("k", increment).unwrap().updatedTime).to.equal(undefined);

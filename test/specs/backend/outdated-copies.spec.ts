@@ -3,7 +3,7 @@ import { same } from "../assertions";
 import { Game, KEY, lockedRecord, playWith, recordOf, STORE } from "../game";
 
 export = () => {
-	it("an escrow takes an outdated copy that refuses for no lost race", () =>
+	it("an escrow commits with two updates if decide rejects an outdated cached value but accepts the stored one", () =>
 		playWith({ profile: "near" }, (lobby, world) => {
 			const banks = lobby.run(() => lobby.newDriver({ name: "Banks" }));
 			const withdrawal = lobby.run(() =>
@@ -28,7 +28,7 @@ export = () => {
 			);
 		}));
 
-	it("a message whose write has lost a race, and is throttled then, waits with its sender", () =>
+	it("a transaction commits and warns with message_held if its message's write conflicts and is then throttled", () =>
 		playWith({ profile: "near", attach: false }, (lobby, world) => {
 			const { driver } = lobby;
 			const gift = lobby.run(() =>
@@ -55,7 +55,7 @@ export = () => {
 			same(lobby.warned("[message_held]"), 1, "the warnings");
 		}));
 
-	it("a load whose answer is lost does not report a lock that only its outdated copy had", () =>
+	it("a load whose response is lost does not warn about a lock that only an outdated cached record had", () =>
 		playWith({ profile: "near" }, (lobby, world) => {
 			world.store(STORE).set(KEY, lockedRecord(3));
 			world.wait(600);
@@ -67,7 +67,7 @@ export = () => {
 			same(lobby.server.warnings.join(), "", "the warnings");
 		}));
 
-	it("a restore whose answer is lost returns what it has stored, not what it made of an outdated copy", () =>
+	it("restoreAt returns the data that it stored, despite a lost response and an outdated cached record", () =>
 		playWith({ profile: "near", attach: false }, (lobby, world) => {
 			const other = new Game(world);
 			const [, gift] = [lobby, other].map((host) =>

@@ -81,10 +81,11 @@ export = () => {
 	describe("the option recordServer", () => {
 		for (const kind of GOOD_SERVERS) {
 			if (kind === "enforcing") continue;
-			it(`gives versions and the store's time: ${kind} [long]`, () => goBack(startWebServer(kind)));
+			it(`enables listVersions, peek at a past time and restoreAt: ${kind} [long]`, () =>
+				goBack(startWebServer(kind)));
 		}
 
-		it("is refused over any other API, and nothing is written", () => {
+		it("makes update fail without writing if the API is not Baton's record server", () => {
 			const url = startWebServer("enforcing");
 			simulate({ seed: 1 }, (world) => {
 				const { platform } = world.startServer();
@@ -102,10 +103,11 @@ export = () => {
 
 	describe("trades of several game servers over Baton's record server", () => {
 		for (const kind of GOOD_SERVERS) {
-			if (kind !== "enforcing") it(`on ${kind} [long]`, () => tradeOver(startWebServer(kind)));
+			if (kind !== "enforcing")
+				it(`all commit and conserve coins on ${kind} [long]`, () => tradeOver(startWebServer(kind)));
 		}
 
-		it("that is killed in the middle of writes, again and again [long]", () => {
+		it("all commit and conserve coins while the record server is repeatedly killed during writes [long]", () => {
 			tradeOver(startWebServer("killed"));
 		});
 	});

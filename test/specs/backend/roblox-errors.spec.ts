@@ -9,8 +9,8 @@ function expectKind(kind: RobloxErrorKind, texts: ReadonlyArray<string>, isStudi
 }
 
 export = () => {
-	describe("error texts of data stores, with a code, with a name, and with neither", () => {
-		it("retries what may work later", () => {
+	describe("the classification of DataStore error messages", () => {
+		it("throttling, server errors, network errors and unknown messages are retryable", () => {
 			expectKind("retryable", [
 				"301: GetAsync request dropped. Request was throttled but queue was full.",
 				"304: UpdateAsync request dropped. Request was throttled but queue was full.",
@@ -35,7 +35,7 @@ export = () => {
 			]);
 		});
 
-		it("does not retry what Roblox will never take", () => {
+		it("invalid keys, values and metadata are classified as rejected", () => {
 			expectKind("rejected", [
 				"101: Key name can't be empty.",
 				"102: Key name exceeds the 50 character limit.",
@@ -56,7 +56,7 @@ export = () => {
 			]);
 		});
 
-		it("knows a server that is being torn down", () => {
+		it("errors from a server that is shutting down are classified as closing", () => {
 			expectKind("closing", [
 				"401: Request failed. DataModel is inaccessible while the experience is shutting down.",
 				"402: LuaWebService is shutting down",
@@ -65,7 +65,7 @@ export = () => {
 			]);
 		});
 
-		it("knows Studio without API access and unpublished places, however worded", () => {
+		it("disabled API access and an unpublished place are classified as noAccess in Studio", () => {
 			expectKind(
 				"noAccess",
 				[
@@ -85,7 +85,7 @@ export = () => {
 			);
 		});
 
-		it("on a live server some of these are failures of the moment", () => {
+		it("HTTP 403, 404 and an invalid universe are retryable on a live server", () => {
 			expectKind("retryable", [
 				"502: API Services rejected request with error. HTTP 403 (Forbidden)",
 				"502: API Services rejected request with error. Error code: 30 Reason: The provided universe is not valid.",
@@ -93,7 +93,7 @@ export = () => {
 			]);
 		});
 
-		it("is not misled by a store that is named like an error", () => {
+		it("a DataStore name that looks like an error does not affect the classification", () => {
 			expectKind("retryable", [
 				"DataStoreService: KeyThrottled: Too many requests. API: SetAsync, Data Store: from studio",
 				"DataStoreService: InternalServerError: failed. API: GetAsync, Data Store: ValueTooLarge cannot store",

@@ -102,7 +102,7 @@ function scene(body: (world: World, s1: Session, s2: Session, fault: DisturbNext
 
 export = () => {
 	describe("writes of sessions on the emulated data store", () => {
-		it("an acquire whose answer was lost is recognized, and holds the key once", () => {
+		it("a lock acquisition retried after a lost response recognizes its own lock and does not take it twice", () => {
 			scene((world, s1, _s2, fault) => {
 				fault("loseAnswer");
 				expect(outcomeOf(s1.acquire())).to.equal("failed");
@@ -112,7 +112,7 @@ export = () => {
 			});
 		});
 
-		it("a release whose answer was lost recognizes its stamp", () => {
+		it("a release retried after a lost response recognizes that it is already stored", () => {
 			scene((world, s1, _s2, fault) => {
 				s1.acquire();
 				fault("loseAnswer");
@@ -123,7 +123,7 @@ export = () => {
 			});
 		});
 
-		it("a commit that the engine missed is recognized by the run after it", () => {
+		it("an acquire, save or release recognizes its own write when Roblox reruns the transform", () => {
 			scene((world, s1, _s2, fault) => {
 				fault("loseCommit");
 				expect(outcomeOf(s1.acquire())).to.equal("mine");
@@ -135,7 +135,7 @@ export = () => {
 			});
 		});
 
-		it("a save that lands after a release and another server's acquire changes nothing", () => {
+		it("a save that arrives after its session's release and another server's load changes nothing", () => {
 			scene((world, s1, s2, fault) => {
 				s1.acquire();
 				fault("landLate");
@@ -148,7 +148,7 @@ export = () => {
 			});
 		});
 
-		it("a late save does not land over a later save of its own session", () => {
+		it("a save that arrives late does not overwrite a newer save of the same session", () => {
 			scene((world, s1, _s2, fault) => {
 				s1.acquire();
 				fault("landLate");
@@ -159,7 +159,7 @@ export = () => {
 			});
 		});
 
-		it("a doubled release does not end the session after it", () => {
+		it("a release that is applied twice does not remove the next session's lock", () => {
 			scene((world, s1, s2, fault) => {
 				s1.acquire();
 				fault("duplicate");
@@ -170,7 +170,7 @@ export = () => {
 			});
 		});
 
-		it("a late acquire leaves an orphan in its own turn, which its server takes by name", () => {
+		it("a lock acquisition that is applied late leaves an orphaned lock, which its server can take over by token", () => {
 			simulate({ seed: 1 }, (world) => {
 				const server = world.startServer();
 				const backend = open(server);
@@ -201,7 +201,7 @@ export = () => {
 		});
 	});
 
-	it("the same transforms work over the Memory backend", () => {
+	it("acquire, save and release work on the memory backend, and a save after the release is rejected", () => {
 		simulate({ seed: 1 }, (world) => {
 			const { platform } = world.startServer();
 			const session = new Session(memoryBackend()({ platform, store: "Players" }), "S1", "t1");

@@ -5,14 +5,14 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { increment } from "./backends";
 
 export = () => {
-	it("has no figure before the first answered write", () => {
+	it("StoreClock.now returns undefined until a write has returned the DataStore's time", () => {
 		const clock = new StoreClock(() => 5);
 		expect(clock.now()).to.equal(undefined);
 		clock.observe(undefined);
 		expect(clock.now()).to.equal(undefined);
 	});
 
-	it("goes on from the last answered write on the server's own clock", () => {
+	it("StoreClock.now returns the DataStore time of the last write plus the time elapsed since", () => {
 		let at = 100;
 		const clock = new StoreClock(() => at);
 		clock.observe(5000);
@@ -22,7 +22,7 @@ export = () => {
 		expect(clock.now()).to.equal(5029);
 	});
 
-	it("is never ahead of the store, nor far behind, whatever the wall clock says (I16)", () => {
+	it("StoreClock is never ahead of the DataStore or over 1 s behind, whatever the wall clock says (I16)", () => {
 		for (const profile of ["fast", "live"] as Array<LatencyProfileName>) {
 			simulate({ seed: 3, profile }, (world) => {
 				const server = world.startServer({ skew: 3600 });

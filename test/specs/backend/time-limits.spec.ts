@@ -5,7 +5,7 @@ import { same } from "../assertions";
 
 export = () => {
 	describe("time limits of calls", () => {
-		it("each call ends with its answer, at its own limit, or when it is called off", () => {
+		it("each concurrent call ends when it returns, reaches its own timeout or is cancelled", () => {
 			simulate({}, (world) => {
 				const server = world.startServer();
 				const { platform } = server;

@@ -36,8 +36,8 @@ function valueOf(world: World): unknown {
 }
 
 export = () => {
-	describe("one record, one hand: this server's updates of a key", () => {
-		it("are at the store one after the other", () => {
+	describe("one server's updates of the same key", () => {
+		it("reach the DataStore one at a time", () => {
 			const { begun, world } = twoAtOnce();
 			const [first] = world.trace.select({ op: "UpdateAsync" });
 			same(begun.size(), 2, "the number of updates");
@@ -45,19 +45,19 @@ export = () => {
 			expect((valueOf(world) as { n: number }).n).to.equal(2);
 		});
 
-		it("do not wait for those of another key", () => {
+		it("do not delay an update of another key", () => {
 			const { begun } = twoAtOnce(undefined, ["k", "other"]);
 			same(begun.size(), 2, "the number of updates");
 			expect(begun[1]).to.equal(begun[0]);
 		});
 
-		it("overtake one that hangs, and not before its time", () => {
+		it("stop waiting for an earlier update that hangs, but only after a timeout", () => {
 			const { begun } = twoAtOnce({ effect: "hang" });
 			same(begun.size(), 2, "the number of updates");
 			expect(begun[1] - begun[0]).to.be.near(OVERTAKE_SECONDS, 0.001);
 		});
 
-		it("have time for the read that checks a cancel in a slow store", () => {
+		it("do not time out if the DataStore takes 4 s for the read that verifies a cancel", () => {
 			simulate({ profile: "fast" }, (world) => {
 				const server = world.startServer();
 				const store = storeOf(server);
@@ -68,7 +68,7 @@ export = () => {
 			});
 		});
 
-		it("wait for one that is slow, and no longer than it takes", () => {
+		it("wait for a slow earlier update, and start when it finishes", () => {
 			const { begun } = twoAtOnce({ effect: "delay", seconds: 3 });
 			same(begun.size(), 2, "the number of updates");
 			expect(begun[1] - begun[0] < OVERTAKE_SECONDS).to.equal(true);

@@ -16,8 +16,8 @@ const pointer = { Key: "CKTxn_1", Token: "j1" };
 const pending = { Id: "x1", Data: { n: 2 }, Migrations: [], JobId: "S1" };
 
 export = () => {
-	describe("acquire on nothing", () => {
-		it("makes the record with defaults, every migration's name, and the lock of turn 1", () => {
+	describe("acquiring the session lock of a missing key", () => {
+		it("creates a locked record with the defaults and the names of all migrations", () => {
 			const decision = acquire(undefined, undefined, acquisition({ migrations: ["a", "b"], presence: true }));
 			const written = writeOf(decision);
 			expect((written.Data as { n: number }).n).to.equal(0);
@@ -33,8 +33,8 @@ export = () => {
 		});
 	});
 
-	describe("acquire on a record", () => {
-		it("leaves data, migrations and lanes as stored, opens a turn, clears ReleasedToken", () => {
+	describe("acquiring the session lock of an existing record", () => {
+		it("increments Meta.Turn, clears ReleasedToken, and keeps the data and the other Meta fields", () => {
 			const stored = record(
 				{},
 				{
@@ -58,13 +58,13 @@ export = () => {
 			expect(stored.Meta.Turn).to.equal(7);
 		});
 
-		it("refuses a lock that is held, with its holder", () => {
+		it("writes nothing and returns the holder if another server has the lock", () => {
 			const decision = acquire(record({ Lock: lock() }), 1000, acquisition());
 			expect(decision.write).to.equal(undefined);
 			expect(decision.write === undefined && decision.keep === "held" && decision.lock.JobId).to.equal("S1");
 		});
 
-		it("takes a stale one and says from whom", () => {
+		it("takes over an expired lock, and returns the lock that it replaced", () => {
 			const request = acquisition({ claim: claim({ storeNow: 2000 }) });
 			const decision = acquire(record({ Lock: lock() }), 1000, request);
 			expect(writeOf(decision).Meta.Turn).to.equal(2);
@@ -72,7 +72,7 @@ export = () => {
 			expect(decision.write !== undefined && decision.admitted.took?.lock.Token).to.equal("t1");
 		});
 
-		it("recognizes its own earlier write, before any refusal, and writes nothing", () => {
+		it("recognizes its own lock on a retry, even if the record has a newer migration or an unfinished trade", () => {
 			const mine = record({ Lock: lock({ JobId: "S2", Token: "t2" }) }, { Migrations: ["newer"] });
 			expect(keepOf(mine, 1000, acquisition())).to.equal("mine");
 			const blocked = record({ Lock: lock({ JobId: "S2", Token: "t2" }) }, { PendingTransaction: pointer });
@@ -84,20 +84,20 @@ export = () => {
 		});
 	});
 
-	describe("acquire refuses with nothing written", () => {
-		it("a record of a newer version, held or not", () => {
+	describe("records whose session lock cannot be acquired", () => {
+		it("acquire returns outdated for a record with a newer migration, locked or not", () => {
 			const request = acquisition({ migrations: ["a"] });
 			expect(keepOf(record({}, { Migrations: ["a", "b"] }), 1000, request)).to.equal("outdated");
 			expect(keepOf(record({ Lock: lock() }, { Migrations: ["a", "b"] }), 1000, request)).to.equal("outdated");
 		});
 
-		it("migrations that do not match", () => {
+		it("acquire returns mismatch if the record's migrations differ from the server's", () => {
 			expect(keepOf(record({}, { Migrations: ["b"] }), 1000, acquisition({ migrations: ["a"] }))).to.equal(
 				"mismatch",
 			);
 		});
 
-		it("an undecided trade or transaction, malformed pointers included; a held lock wins over it", () => {
+		it("acquire writes nothing to a record with an undecided trade or transaction, and reports a live lock first", () => {
 			expect(keepOf(record({}, { PendingTransaction: pointer }), 1000, acquisition())).to.equal("pointer");
 			expect(keepOf(record({}, { PendingTransaction: 5 as never }), 1000, acquisition())).to.equal("pointer");
 			expect(keepOf(record({ Pending: pending }), 1000, acquisition())).to.equal("pending");
@@ -106,7 +106,7 @@ export = () => {
 			expect(keepOf(held, 1000, acquisition({ claim: claim({ storeNow: 2000 }) }))).to.equal("pointer");
 		});
 
-		it("rule 5.8: an operator's word clears the pointer that it names, and no other, nor a Pending", () => {
+		it("rule 5.8: the abandons option clears only the named trade's pointer, and never a pending transaction", () => {
 			const traded = record({}, { PendingTransaction: pointer });
 			const written = writeOf(acquire(traded, 1000, acquisition({ abandons: pointer.Token })));
 			expect(written.Meta.PendingTransaction).to.equal(undefined);
@@ -117,12 +117,12 @@ export = () => {
 			);
 		});
 
-		it("a value that is no Baton record", () => {
+		it("acquire returns invalid for a value that is not a Baton record", () => {
 			expect(keepOf({ coins: 5 }, 1000, acquisition())).to.equal("invalid");
 		});
 	});
 
-	describe("orphan locks (rule 1.4)", () => {
+	describe("orphaned locks, which name this server but belong to no session (rule 1.4)", () => {
 		const orphaned = record({ Lock: lock({ JobId: "S2" }) });
 
 		it("are taken only by an acquire that names the token", () => {
@@ -133,7 +133,7 @@ export = () => {
 			expect(decision.write !== undefined && decision.admitted.took?.verdict).to.equal("orphan");
 		});
 
-		it("are reported on a record that is refused for good, so that they can be cleared", () => {
+		it("are reported even if the record has a newer migration, so that they can be cleared", () => {
 			const newer = record({ Lock: lock({ JobId: "S2" }) }, { Migrations: ["b"] });
 			const decision = acquire(newer, 1000, acquisition());
 			expect(decision.write === undefined && decision.keep === "outdated" && decision.orphan?.Token).to.equal(
@@ -141,7 +141,7 @@ export = () => {
 			);
 		});
 
-		it("an acquire that lands late does not take a newer session of its own server", () => {
+		it("an acquire that arrives late does not take the lock of a newer session on the same server", () => {
 			// t2 was sent and never answered; the server went on with t3, which it holds.
 			const newer = record({ Lock: lock({ JobId: "S2", Token: "t3", Turn: 5 }) }, { Turn: 5 });
 			expect(keepOf(newer, 1000, acquisition({ takeOrphan: "t1" }))).to.equal("orphan");
@@ -149,7 +149,7 @@ export = () => {
 	});
 
 	describe("importLegacy", () => {
-		it("makes a new record of a value of another kind", () => {
+		it("converts a value that is not a Baton record into a new, locked record", () => {
 			const importLegacy = (value: unknown): unknown => ({ n: (value as { coins: number }).coins });
 			const decision = acquire({ coins: 5 }, 1000, acquisition({ importLegacy, migrations: ["a"] }));
 			const written = writeOf(decision);
@@ -160,7 +160,7 @@ export = () => {
 			expect(decision.write !== undefined && decision.admitted.from).to.equal("other");
 		});
 
-		it("is not asked about a record, nor about nothing", () => {
+		it("is not called for a Baton record or a missing key", () => {
 			let asked = 0;
 			const importLegacy = (): unknown => {
 				asked += 1;
@@ -171,7 +171,7 @@ export = () => {
 			expect(asked).to.equal(0);
 		});
 
-		it("leaves the value alone when it gives nothing, throws, yields, or is refused by the check", () => {
+		it("leaves the stored value unchanged if it returns nil, throws, yields or its result fails the check", () => {
 			const imports: Array<AcquireRequest["importLegacy"]> = [
 				() => undefined,
 				() => error("broken"),

@@ -17,10 +17,10 @@ function written(stored: StoredRecord, updatedTime: number, change: StoredRecord
 }
 
 export = () => {
-	describe("rule 9.4: a lock's age goes by its holder's last write, whoever has written since", () => {
+	describe("rule 9.4: a lock's age counts from its holder's last write, even if others have written since", () => {
 		const held = record({ Lock: lock({ Seq: 4 }) });
 
-		it("a write by somebody else notes when that was, and so does the next one", () => {
+		it("writes by other servers preserve the time of the holder's last write in Meta.Written", () => {
 			const first = written(held, 900, { ...held, Data: 1 });
 			expect(first.heldTime).to.equal(900);
 			const { Turn, Seq, Time } = first.write.Meta.Written!;
@@ -28,14 +28,14 @@ export = () => {
 			expect(written(first.write, 950, { ...first.write, Data: 2 }).heldTime).to.equal(900);
 		});
 
-		it("the holder's next write counts itself, and drops the note", () => {
+		it("the holder's next write resets the age and removes Meta.Written", () => {
 			const noted = written(held, 900, held).write;
 			const saved = written(noted, 950, { ...noted, Lock: lock({ Seq: 5 }) });
 			expect(saved.heldTime).to.equal(2000);
 			expect(saved.write.Meta.Written).to.equal(undefined);
 		});
 
-		it("so does a new lock, a release, and a write by a server that keeps the note without knowing it", () => {
+		it("Meta.Written is ignored after a new lock, a release, or a holder's save that left it in place", () => {
 			const noted = written(held, 900, held).write;
 			const taken = lock({ Token: "t2", Turn: 2, Seq: 4 });
 			expect(written(noted, 950, { ...noted, Lock: taken }).heldTime).to.equal(2000);
@@ -44,7 +44,7 @@ export = () => {
 			expect(written(kept, 960, kept).heldTime).to.equal(960);
 		});
 
-		it("a record without a lock, and a store without a time, get no note", () => {
+		it("Meta.Written is not set on an unlocked record, or on a backend without a clock", () => {
 			expect(written(record(), 900, record()).write.Meta.Written).to.equal(undefined);
 			const timeless = asTransform(() => ({ write: held }))(held, { ...info, updatedTime: undefined });
 			expect((timeless.write as StoredRecord).Meta.Written).to.equal(undefined);
@@ -63,7 +63,7 @@ export = () => {
 			expect(change.write !== undefined && change.userIds.join()).to.equal("8, 9");
 		});
 
-		it("hands the time of the last write to the decision, and reports all of it", () => {
+		it("asTransform passes the last write's time to its function, and reports that function's result", () => {
 			let seen: number | undefined;
 			const decision = { keep: "held" };
 			const change = asTransform((_value, updatedTime): { write?: undefined; keep: string } => {
@@ -75,7 +75,7 @@ export = () => {
 			expect(change.report).to.equal(decision);
 		});
 
-		it("makes empty ones for a new record", () => {
+		it("a new record gets empty user ids and metadata", () => {
 			const change = asTransform(() => ({ write: record() }))(undefined, undefined);
 			if (change.write === undefined) error("nothing was written");
 			expect(change.userIds.size()).to.equal(0);

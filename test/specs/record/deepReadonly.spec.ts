@@ -24,7 +24,7 @@ interface Frozen {
 type Plain<T> = { [K in keyof T]: T[K] };
 
 export = () => {
-	it("makes every level readonly, so that `data.coins += 1` does not compile", () => {
+	it("DeepReadonly makes every level readonly, so that `data.coins += 1` does not compile", () => {
 		const fields: Same<Plain<DeepReadonly<Data>>, Plain<Frozen>> = true;
 		const coins: Same<Pick<DeepReadonly<Data>, "coins">, { coins: number }> = false;
 		const pets: Same<DeepReadonly<Data>["pets"], Frozen["pets"]> = true;

@@ -9,7 +9,7 @@ function record(lock: StoredRecord["Lock"], released?: string): StoredRecord {
 	return { Data: { coins: 5 }, Lock: lock, Meta: { Turn: 3, Migrations: ["first"], ReleasedToken: released } };
 }
 
-/** An acquire under `token` that lands now. */
+/** Applies an acquire with `token` to `value`. */
 function landing(value: unknown, token: string) {
 	return acquire(value, 100, {
 		claim: {
@@ -28,8 +28,8 @@ function landing(value: unknown, token: string) {
 }
 
 export = () => {
-	describe("giving back an acquisition; rule 1.3: an unknown outcome is closed by writing", () => {
-		it("removes its lock and stamps it, and leaves the data", () => {
+	describe("rule 1.3: undoing an abandoned load's lock acquisition", () => {
+		it("removes the lock, sets ReleasedToken and keeps the data", () => {
 			const given = giveBack(record(LOCK), { token: "t1" });
 			expect(given.write!.Lock).to.equal(undefined);
 			expect(given.write!.Meta.ReleasedToken).to.equal("t1");
@@ -37,26 +37,26 @@ export = () => {
 			expect(giveBack(given.write, { token: "t1" }).write).to.equal(undefined);
 		});
 
-		it("stamps a free record, so that the acquire finds itself given back when it lands", () => {
+		it("sets ReleasedToken on an unlocked record, so that the acquisition writes nothing if it arrives late", () => {
 			const given = giveBack(record(undefined, "older"), { token: "t1" });
 			const landed = landing(given.write, "t1");
 			expect(landed.write).to.equal(undefined);
 			expect((landed as { keep: string }).keep).to.equal("released");
 		});
 
-		it("where nothing is stored, makes the record that the acquire would have made, already given back", () => {
+		it("creates an already released record for a missing key, so that a late acquisition cannot lock it", () => {
 			const given = giveBack(undefined, { token: "t1", fresh: FRESH });
 			expect(given.write!.Meta.Turn).to.equal(1);
 			expect((landing(given.write, "t1") as { keep?: string }).keep).to.equal("released");
 			expect(landing(given.write, "t2").write!.Lock!.Turn).to.equal(2);
 		});
 
-		it("makes no record where the acquire was answered, or something else is stored", () => {
+		it("writes nothing to a missing key if given no defaults, or over a value that is not a record", () => {
 			expect(giveBack(undefined, { token: "t1" }).write).to.equal(undefined);
 			expect(giveBack(7, { token: "t1", fresh: FRESH }).write).to.equal(undefined);
 		});
 
-		it("touches nobody else's lock", () => {
+		it("never removes the lock of another session or server", () => {
 			expect(giveBack(record(LOCK), { token: "t2", fresh: FRESH }).write).to.equal(undefined);
 			expect(clearLock(record(LOCK), "t1", "s2").write).to.equal(undefined);
 			expect(clearLock(record(LOCK), "t2", "s1").write).to.equal(undefined);

@@ -113,8 +113,8 @@ function disturbed(base: ReadonlyArray<Write>, by: ReadonlyArray<Disturbance>): 
 }
 
 export = () => {
-	describe("rule 1.1: writes of two sessions landing late, once and twice (I1, I4)", () => {
-		it("an undisturbed hand-over ends unlocked with the last data", () => {
+	describe("rule 1.1: writes of two consecutive sessions that are applied late or twice (I1, I4)", () => {
+		it("without faults, the record ends unlocked with the second session's last data", () => {
 			for (const byAge of [false, true]) {
 				const last = run(twoSessions(byAge));
 				expect(stampOf(last)).to.equal(22);
@@ -124,14 +124,14 @@ export = () => {
 			}
 		});
 
-		it("any one write landing late or doubled at any later step never lands over a newer one", () => {
+		it("no single late or repeated write overwrites newer data", () => {
 			for (const byAge of [false, true]) {
 				const base = twoSessions(byAge);
 				for (const one of disturbances(base.size())) run(disturbed(base, [one]));
 			}
 		});
 
-		it("nor do any two together [long]", () => {
+		it("no pair of late or repeated writes overwrites newer data [long]", () => {
 			let runs = 0;
 			for (const byAge of [false, true]) {
 				const base = twoSessions(byAge);
@@ -149,7 +149,7 @@ export = () => {
 			expect(runs > 2000).to.equal(true);
 		});
 
-		it("a doubled acquire after everything is released leaves an orphan in a turn of its own", () => {
+		it("an acquire repeated after both releases leaves an orphaned lock under which no old write is applied", () => {
 			const base = twoSessions(false);
 			const last = run([...base, base[0]]);
 			expect(stampOf(last)).to.equal(22);

@@ -9,20 +9,20 @@ const ROBLOX_BYTES = 4_194_304;
 const GUID = "00000000-0000-0000-0000-000000000000";
 
 export = () => {
-	describe("names and keys are refused before any write, with a message that names them", () => {
-		it("takes a name and a key of 50 bytes", () => {
+	describe("the validation of store names and keys", () => {
+		it("accepts a name and a key of 50 bytes", () => {
 			expect(checkName("the store name", string.rep("n", 50))).to.equal(undefined);
 			expect(checkKey("Players", string.rep("k", KEY_BYTES))).to.equal(undefined);
 		});
 
-		it("refuses one of 51 bytes, though it has fewer characters", () => {
+		it("rejects a name or key over 50 bytes, even if it has fewer than 50 characters", () => {
 			expectText(checkName("the store name", string.rep("n", 51)), "the store name", "51 bytes", "at most 50");
 			const accented = string.rep("é", 26);
 			expect(utf8.len(accented)[0]).to.equal(26);
 			expectText(checkKey("Players", accented), accented, "52 bytes", "at most 50");
 		});
 
-		it("refuses what is empty, no string, or not UTF-8", () => {
+		it("rejects a name or key that is empty, not a string or not UTF-8", () => {
 			expectText(checkName("the store name", ""), "the store name must not be empty");
 			expectText(checkName("the store name", 5), "must be a string, not number");
 			expectText(checkKey("Players", ""), "must not be empty");
@@ -30,7 +30,7 @@ export = () => {
 			expectText(checkKey("Players", string.char(0xff, 0xfe)), "is not valid UTF-8");
 		});
 
-		it("refuses the keys that Baton keeps for itself, and only those", () => {
+		it("rejects Baton's reserved keys, and accepts keys that only resemble them", () => {
 			for (const key of ["CKTxn_1", "CKProbe_1", "CKClock"])
 				expectText(checkKey("Players", key), key, "reserved");
 			for (const key of ["CKTx", "aCKTxn_1", "CKClock2"]) expect(checkKey("Players", key)).to.equal(undefined);
@@ -41,7 +41,7 @@ export = () => {
 		});
 	});
 
-	it("leaves the envelope out of what the game's data may use", () => {
+	it("data of the maximum size fits in Roblox's 4 MB together with the record's lock and Meta fields", () => {
 		const Flushed: Record<string, number> = {};
 		for (let writer = 1; writer <= 100; writer++) Flushed[`${GUID}${writer}`] = 1_800_000_000_000;
 		const fullest: StoredRecord = {

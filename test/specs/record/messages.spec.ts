@@ -44,14 +44,14 @@ function ids(count: number, sentAt = NOW, isMade = true): Array<string> {
 }
 
 export = () => {
-	describe("sendTo", () => {
-		it("rules 9.2, 9.3: is applied where nobody has the record, and made where nothing is stored", () => {
+	describe("sending a message to a record", () => {
+		it("rules 9.2, 9.3: applies it immediately to an unlocked record, and creates the record if it is missing", () => {
 			const free = sent(record(), [message("a"), message("b")]);
 			same([free.n, free.waits, free.ids, free.said].join(" "), "3 0 2 applied applied", "a free record");
 			same(sent(undefined, [message("a")]).n, 1, "a new record");
 		});
 
-		it("rule 9.3: waits under any lock, beside an unfinished trade or transaction, and in another format", () => {
+		it("rule 9.3: queues it if the record is locked, has an unfinished commit or has different migrations", () => {
 			const pending = { Id: "tx", Data: { n: 9 }, Migrations: [], JobId: "S1" };
 			const busy: ReadonlyArray<StoredRecord> = [
 				record({ Lock: lock() }),
@@ -69,7 +69,7 @@ export = () => {
 			same(sent(record(), [message("a")], { migrations: ["newer"] }).said, "queued", "an older record");
 		});
 
-		it("rule 9.3: waits for 60 s after a release, and then takes the stamp away", () => {
+		it("rule 9.3: queues it for 60 s after a release, and after that applies it and clears ReleasedToken", () => {
 			const released = record({}, { ReleasedToken: "t1" });
 			const early = sent(released, [message("a")], {}, NOW - 60);
 			same(
@@ -85,7 +85,7 @@ export = () => {
 			);
 		});
 
-		it("rule 9.2: a record that knows the id is left as it is", () => {
+		it("rule 9.2: writes nothing if a message with that id is already applied or queued", () => {
 			const known = record({}, { MessageIds: [`${NOW}~a`] });
 			const again = sent(known, [message("a")]);
 			must(again.write === undefined && again.said === "applied", "it was applied again");
@@ -97,7 +97,7 @@ export = () => {
 			must(sent(given, [message("", { Id: `${NOW}=gift` })]).write === undefined, "the gift counts twice");
 		});
 
-		it("rule 9.7: an inbox has 50 messages and 16 KB, and takes no more", () => {
+		it("rule 9.7: returns full if the inbox would exceed 50 messages or 16 KB", () => {
 			const held = record({ Lock: lock() });
 			const all = ids(51).map((Id) => message("", { Id }));
 			const many = sent(held, all);
@@ -106,19 +106,19 @@ export = () => {
 			same([large.waits, large.outcomes[3], large.outcomes[4]].join(" "), "4 queued full", "20 KB");
 		});
 
-		it("rule 9.6: 200 ids of the last ten minutes, and no more", () => {
+		it("rule 9.6: returns full if the record has 200 message ids from the last ten minutes", () => {
 			const full = record({}, { MessageIds: ids(200) });
 			same(sent(full, [message("a")]).said, "full", "the 201st");
 			const old = record({}, { MessageIds: ids(200, NOW - 600) });
 			same(sent(old, [message("a")]).said, "applied", "the 201st, ten minutes later");
 		});
 
-		it("rule 9.13: what cannot be applied waits, and later ones go past it", () => {
+		it("rule 9.13: queues a message that cannot be applied, and still applies later ones", () => {
 			const { n, waits, said } = sent(record(), [message("a", { Name: "bad" }), message("b")]);
 			same([n, waits, said].join(" "), "2 1 queued applied", "a bad one and a good one");
 		});
 
-		it("rules 10.1, 10.3: a bound one waits, counts once it is freed, and is never made anew", () => {
+		it("rules 10.1, 10.3: queues a transaction's message until the commit, and then applies it only once", () => {
 			const bound = message("a", { Tx: "tx" });
 			const waiting = sent(record(), [bound]);
 			same([waiting.n, waiting.said].join(" "), "1 queued", "a bound one");
@@ -133,7 +133,7 @@ export = () => {
 	});
 
 	describe("withdraw", () => {
-		it("rule 10.2: takes a message only from the transaction that it waits for", () => {
+		it("rule 10.2: removes a message from the inbox only if it waits for the given transaction", () => {
 			const stored = (Tx?: string) => record({}, { Inbox: [message("a", { Tx })] });
 			same(withdraw(stored("tx"), message("a", { Tx: "tx" })).write?.Meta.Inbox, undefined, "the inbox");
 			for (const value of [stored(), stored("other"), record(), undefined, "no record"]) {
@@ -143,7 +143,7 @@ export = () => {
 	});
 
 	describe("withoutMessages", () => {
-		it("rule 9.9: removes exactly those that are named, and notes those that it found", () => {
+		it("rule 9.9: removes the given messages from the inbox, and records the ids of those that were there", () => {
 			const Inbox: ReadonlyArray<StoredMessage> = [message("a"), message("b"), message("c")];
 			const { Meta } = withoutMessages(record({}, { Inbox, MessageIds: ["900~z"] }), [`${NOW}~b`, `${NOW}~x`]);
 			same(Meta.Inbox!.map(({ Id }) => Id).join(" "), `${NOW}~a ${NOW}~c`, "what is left");
@@ -154,12 +154,12 @@ export = () => {
 	});
 
 	describe("the ids of messages", () => {
-		it("name a message whatever the time is, and tell the game's own from others", () => {
+		it("match regardless of send time, and a game's id never matches a generated one", () => {
 			must(isAmong("5=a", ["900=b", "900=a"]), "it does not find the id of another time");
 			must(!isAmong("5=a", ["900~a", "5=ab"]), "it takes another id for it");
 		});
 
-		it("rule 9.6: those made for one call go after ten minutes, the game's when there are 200", () => {
+		it("rule 9.6: are dropped after ten minutes if generated, and only beyond 200 if the game chose them", () => {
 			same(withIds(ids(5, 300), ["900~a"]).join(" "), "900~a", "after ten minutes");
 			same(withIds(ids(5, 301), ["900~a"]).size(), 6, "before");
 			const given = withIds(ids(200, 1, false), ["900~a"]);
@@ -172,7 +172,7 @@ export = () => {
 			same(withIds(ids(200, 899), ["900~a"]).size(), 201, "200 young ones and one more");
 		});
 
-		it("rule 9.6: there is room for 200 in ten minutes", () => {
+		it("rule 9.6: are limited to 200 per record in ten minutes", () => {
 			must(hasRoomFor("900~a", ids(199, 899)), "no room beside 199");
 			must(!hasRoomFor("900~a", ids(200, 301)), "room beside 200");
 			must(hasRoomFor("900~a", ids(200, 300)), "no room beside old ones");

@@ -12,7 +12,7 @@ function failureOf(migrate: (data: unknown) => unknown): string {
 }
 
 export = () => {
-	it("tells same, behind, outdated and mismatch apart", () => {
+	it("compareMigrations classifies a record's migrations as same, behind, outdated or mismatch", () => {
 		expect(compareMigrations([], [])).to.equal("same");
 		expect(compareMigrations(["a", "b"], ["a", "b"])).to.equal("same");
 		expect(compareMigrations([], ["a"])).to.equal("behind");
@@ -24,7 +24,7 @@ export = () => {
 		expect(compareMigrations(["b", "a"], ["a", "b"])).to.equal("mismatch");
 	});
 
-	it("runs those that the record has not been through, in order, once", () => {
+	it("runMigrations runs only the migrations that the record lacks, once each and in order", () => {
 		const all = runMigrations({ n: 1 }, [], [addOne, double]).unwrap() as { n: number };
 		expect(all.n).to.equal(4);
 		const rest = runMigrations({ n: 1 }, ["addOne"], [addOne, double]).unwrap() as { n: number };
@@ -33,12 +33,12 @@ export = () => {
 		expect(runMigrations(data, ["addOne", "double"], [addOne, double]).unwrap()).to.equal(data);
 	});
 
-	it("names a migration that throws, and what it threw", () => {
+	it("a migration that throws fails with its name and the thrown message", () => {
 		const message = failureOf(() => error("no such field"));
 		expectText(message, '"bad"', "no such field");
 	});
 
-	it("names a migration that yields, and does not go on with it later", () => {
+	it("a migration that yields fails with its name, and cannot be resumed", () => {
 		let went = false;
 		let running: thread | undefined;
 		const message = failureOf((data) => {
@@ -52,14 +52,14 @@ export = () => {
 		expect(went).to.equal(false);
 	});
 
-	it("refuses a migration that returns nothing", () => {
+	it("a migration that returns nothing fails with migration_failed", () => {
 		expectText(
 			failureOf(() => undefined),
 			"nothing",
 		);
 	});
 
-	it("wants names that are unique and not empty", () => {
+	it("migration names must be unique and not empty", () => {
 		expect(checkMigrationNames(["a", "b"])).to.equal(undefined);
 		expectText(checkMigrationNames(["a", "b", "a"]), 'two migrations are named "a"');
 		expectText(checkMigrationNames([""]), "a name that is not empty");

@@ -11,19 +11,19 @@ const proof: StoppedProof = { jobId: "S1", token: "t1", turn: 1, seq: 0, time: 1
 
 export = () => {
 	describe("loads and saves use the same rule to decide whether a lock has expired", () => {
-		it("answers free, mine, and held", () => {
+		it("ownershipOf returns free without a lock, mine for the caller's lock, and held for another server's", () => {
 			expect(verdict(undefined, undefined, claim())).to.equal("free");
 			expect(verdict(lock(), 1000, claim({ token: "t1" }))).to.equal("mine");
 			expect(verdict(lock(), 1000, claim())).to.equal("held");
 		});
 
-		it("is stale strictly after TTL and skew, on the store's clock", () => {
+		it("a lock expires only when its age on the DataStore's clock exceeds the TTL plus the allowed skew", () => {
 			expect(verdict(lock(), 1000, claim({ storeNow: 1240 }))).to.equal("held");
 			expect(verdict(lock(), 1000, claim({ storeNow: 1240.001 }))).to.equal("stale");
 			expect(verdict(lock(), 1001, claim({ storeNow: 1240.001 }))).to.equal("held");
 		});
 
-		it("wall clocks and the lock's own time change nothing where the store has a clock", () => {
+		it("wrong wall clocks do not affect expiry if the backend has its own clock", () => {
 			for (const skew of [-3600, 3600]) {
 				expect(verdict(lock({ Time: 1000 + skew }), 1000, claim({ wallNow: 1000 - skew }))).to.equal("held");
 				const late = claim({ storeNow: 1300, wallNow: 1000 - skew });
@@ -31,7 +31,7 @@ export = () => {
 			}
 		});
 
-		it("takes nothing by age without a figure of the store's time, and says so", () => {
+		it("a lock does not expire while the DataStore's time, or that of the last write, is unknown", () => {
 			const answer = ownershipOf(lock(), 0, { ...claim({ wallNow: 1e9 }), storeNow: undefined });
 			expect(answer.verdict).to.equal("held");
 			expect(answer.verdict === "held" && answer.needsStoreTime).to.equal(true);
@@ -39,25 +39,25 @@ export = () => {
 			expect(unknownWrite.verdict).to.equal("held");
 		});
 
-		it("goes by the lock's time and the wall clock where the store has no clock", () => {
+		it("expiry uses the lock's timestamp and the wall clock if the backend has no clock", () => {
 			const by = (wallNow: number): Claim => claim({ hasStoreTime: false, wallNow });
 			expect(verdict(lock(), undefined, by(1240))).to.equal("held");
 			expect(verdict(lock(), undefined, by(1241))).to.equal("stale");
 		});
 	});
 
-	describe("locks of this server", () => {
-		it("is an orphan under a token that nothing here owns, however old", () => {
+	describe("a lock with this server's JobId", () => {
+		it("counts as orphaned, at any age, if no session on this server owns its token", () => {
 			expect(verdict(lock({ JobId: "S2" }), 1000, claim())).to.equal("orphan");
 			expect(verdict(lock({ JobId: "S2" }), 1000, claim({ storeNow: 1e9 }))).to.equal("orphan");
 			expect(verdict(lock({ JobId: "S2", Tx: true }), 1000, claim())).to.equal("orphan");
 		});
 
-		it("is held under a token of another profile or load here", () => {
+		it("counts as held if another profile or load on this server owns its token", () => {
 			expect(verdict(lock({ JobId: "S2" }), 0, claim({ otherTokens: new Set(["t1"]) }))).to.equal("held");
 		});
 
-		it("a running transaction's is a lease all the same: it expires for its own server too", () => {
+		it("still expires if it belongs to a transaction that is running on this server", () => {
 			const own = lock({ JobId: "S2", Tx: true });
 			const running = claim({ otherTokens: new Set(["t1"]), txTtlSeconds: 10 });
 			expect(verdict(own, 1000, running)).to.equal("held");
@@ -65,8 +65,8 @@ export = () => {
 		});
 	});
 
-	describe("presence", () => {
-		it("is read before a stale lock that carries the flag is taken, and of that very lock", () => {
+	describe("heartbeats and lock takeover", () => {
+		it("an expired lock with Presence is taken only after its own holder's heartbeat is found missing", () => {
 			const by = claim({ storeNow: 1e6, asksPresence: true });
 			const flagged = lock({ Presence: true });
 			expect(ownershipOf(flagged, 0, by).verdict).to.equal("held");
@@ -75,26 +75,26 @@ export = () => {
 			expect(verdict(flagged, 0, { ...by, silentToken: "t0" })).to.equal("held");
 		});
 
-		it("is not asked for where the lock does not carry the flag, or this server cannot ask", () => {
+		it("an expired lock is taken without a heartbeat check if it has no Presence or this server cannot check", () => {
 			const by = claim({ storeNow: 1e6, asksPresence: true });
 			expect(verdict(lock(), 0, by)).to.equal("stale");
 			expect(verdict(lock({ Presence: true }), 0, claim({ storeNow: 1e6 }))).to.equal("stale");
 		});
 
-		it("rule 3.1: still protects a stale lock whose holder withdrew the flag", () => {
+		it("rule 3.1: an expired lock with Presence set to false still needs a heartbeat check", () => {
 			const by = claim({ storeNow: 1e6, asksPresence: true });
 			expect(verdict(lock({ Presence: false }), 0, by)).to.equal("held");
 			expect(verdict(lock({ Presence: false }), 0, { ...by, silentToken: "t1" })).to.equal("stale");
 		});
 
-		it("takes a young lock by proof that its holder stopped, if it carries the flag", () => {
+		it("an unexpired lock is taken on proof that its holder crashed, but only if Presence is true", () => {
 			const by = claim({ stoppedProof: proof });
 			expect(verdict(lock({ Presence: true }), 1000, by)).to.equal("stopped");
 			expect(verdict(lock(), 1000, by)).to.equal("held");
 			expect(verdict(lock({ Presence: false }), 1000, by)).to.equal("held");
 		});
 
-		it("wants the proof to be about this very lock", () => {
+		it("a proof of a crash is ignored if the lock has changed since the proof", () => {
 			const others: Array<Partial<StoredLock>> = [
 				{ Token: "t9" },
 				{ Turn: 2 },
@@ -108,12 +108,12 @@ export = () => {
 			}
 		});
 
-		it("accepts the proof after crash recovery has fenced the lock", () => {
+		it("a proof of a crash stays valid after crash recovery has blocked further writes under the lock", () => {
 			const fenced = lock({ Presence: true, Seq: FENCED_SEQ });
 			expect(verdict(fenced, 1000, claim({ stoppedProof: proof }))).to.equal("stopped");
 		});
 
-		it("ignores a proof and a missing heartbeat once the holder may be alive", () => {
+		it("a proof of a crash or a missing heartbeat is ignored once the holder may be alive again", () => {
 			const flagged = lock({ Presence: true });
 			for (const holds of [true, false]) {
 				const proved = claim({ stoppedProof: proof, holds: () => holds });
@@ -125,22 +125,22 @@ export = () => {
 	});
 
 	describe("a drop-in's load", () => {
-		it("takes an overdue lock although its holder has saved since, but not a newer lock", () => {
+		it("takes a lock whose holder did not release in time, even if it has saved since, but not a newer lock", () => {
 			const by = claim({ stoppedProof: { ...proof, isOverdue: true } });
 			expect(verdict(lock({ Seq: 1, Time: 1001 }), 1000, by)).to.equal("stale");
 			expect(verdict(lock({ Turn: 2 }), 1000, by)).to.equal("held");
 		});
 	});
 
-	describe("an original library's lock", () => {
+	describe("a lock of the original ProfileStore or ProfileService", () => {
 		const foreign = lock({ Foreign: true });
 
-		it("does not expire by Baton's rules, and is no orphan on its own server", () => {
+		it("does not expire by Baton's rules, and counts as held even on the server that it names", () => {
 			expect(verdict(foreign, 0, claim({ storeNow: 1e6 }))).to.equal("held");
 			expect(verdict(foreign, 1000, claim({ jobId: foreign.JobId }))).to.equal("held");
 		});
 
-		it("is taken immediately in Studio's own data", () => {
+		it("is taken immediately with anyLock, which Studio uses for its own data", () => {
 			expect(verdict(foreign, 1000, claim({ anyLock: true }))).to.equal("stale");
 		});
 	});
@@ -154,12 +154,12 @@ export = () => {
 			expect(verdict(tx, undefined, { ...by, expiredTxTurn: 1 })).to.equal("stale");
 		});
 
-		it("is not touched by presence, proof or the session's age", () => {
+		it("is not taken over on proof of a crash, or after a session lock's TTL", () => {
 			expect(verdict(tx, 1000, claim({ stoppedProof: proof }))).to.equal("held");
 			expect(verdict(tx, 0, claim({ storeNow: 1e6 }))).to.equal("held");
 		});
 
-		it("expires when it was seen unchanged for its time, or is that old by store time", () => {
+		it("expires once it has been seen unchanged for its TTL, or is that old on the DataStore's clock", () => {
 			expect(verdict(tx, 1000, claim({ expiredTxTurn: 1 }))).to.equal("stale");
 			expect(verdict(tx, 1000, claim({ expiredTxTurn: 0 }))).to.equal("held");
 			expect(verdict(tx, 1000, claim({ txTtlSeconds: 10, storeNow: 1010 }))).to.equal("held");

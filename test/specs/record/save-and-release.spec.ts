@@ -20,7 +20,7 @@ const pending = { Id: "x1", Data: { n: 3 }, Migrations: [], JobId: "S1" };
 
 export = () => {
 	describe("save", () => {
-		it("writes data and migrations with time, number and presence, and leaves the lanes as stored", () => {
+		it("writes the data and migrations, refreshes the lock, and keeps the other Meta fields", () => {
 			const written = writeOf(save(held, { ...id, seq: 5, time: 1100, presence: false, part }));
 			expect(written.Data).to.equal(part.data);
 			expect(written.Meta.Migrations).to.equal(part.migrations);
@@ -34,7 +34,7 @@ export = () => {
 			expect(written.Meta.RefusedTransaction).to.equal("j0");
 		});
 
-		it("touches: refreshes the lock and leaves data and migrations", () => {
+		it("without data refreshes only the lock", () => {
 			const written = writeOf(save(held, { ...id, seq: 5, time: 1100 }));
 			expect(written.Data).to.equal(held.Data);
 			expect(written.Meta.Migrations).to.equal(held.Meta.Migrations);
@@ -42,36 +42,36 @@ export = () => {
 			expect(written.Lock?.Presence).to.equal(undefined);
 		});
 
-		it("recognizes itself, and refuses to land over a later save", () => {
+		it("writes nothing if it is already stored, or if a later save is", () => {
 			expect(keepOf(save(held, { ...id, seq: 4, time: 1100, part }))).to.equal("mine");
 			expect(keepOf(save(held, { ...id, seq: 3, time: 1100, part }))).to.equal("superseded");
 		});
 
-		it("changes nothing under another's lock, and names the thief", () => {
+		it("writes nothing and returns the new holder if another server has the lock", () => {
 			const stolen = record({ Lock: lock({ JobId: "S2", Token: "t2", Turn: 2 }) }, { Turn: 2 });
 			const decision = save(stolen, { ...id, seq: 9, time: 1100, part });
 			expect(keepOf(decision)).to.equal("lost");
 			expect(decision.write === undefined && decision.keep === "lost" && decision.holder?.jobId).to.equal("S2");
 		});
 
-		it("changes nothing under its own token in another turn", () => {
+		it("writes nothing if the lock has its token but comes from a later acquisition", () => {
 			const other = record({ Lock: lock({ Turn: 2 }) }, { Turn: 2 });
 			expect(keepOf(save(other, { ...id, seq: 9, time: 1100, part }))).to.equal("lost");
 		});
 
-		it("is lost, without a thief, on nothing, on another value, and on an unlocked record", () => {
+		it("reports a lost lock if the key is missing, holds no Baton record or is unlocked", () => {
 			expect(keepOf(save(undefined, { ...id, seq: 9, time: 1, part }))).to.equal("lost");
 			expect(keepOf(save({ coins: 5 }, { ...id, seq: 9, time: 1, part }))).to.equal("lost");
 			expect(keepOf(save(record(), { ...id, seq: 9, time: 1, part }))).to.equal("lost");
 		});
 
-		it("is lost when its own session was released", () => {
+		it("reports a lost lock if its session is already released", () => {
 			expect(keepOf(save(record({}, { ReleasedToken: "t1" }), { ...id, seq: 9, time: 1, part }))).to.equal(
 				"lost",
 			);
 		});
 
-		it("writes no data over an undecided trade or transaction, but may touch", () => {
+		it("writes no data over an undecided trade or transaction, but can refresh the lock", () => {
 			const both = [
 				record({ Lock: lock() }, { PendingTransaction: pointer }),
 				record({ Lock: lock(), Pending: pending }),
@@ -86,7 +86,7 @@ export = () => {
 	});
 
 	describe("release", () => {
-		it("writes the last data, removes the lock, stamps its token, keeps the turn", () => {
+		it("writes the final data, removes the lock, sets ReleasedToken and keeps Meta.Turn", () => {
 			const written = writeOf(release(held, { ...id, seq: 5, part }));
 			expect(written.Lock).to.equal(undefined);
 			expect(written.Data).to.equal(part.data);
@@ -96,7 +96,7 @@ export = () => {
 			expect(written.Meta.TransactionIds?.[0]).to.equal("i1");
 		});
 
-		it("metadata-only: leaves data, Pending and pointer as stored", () => {
+		it("without data removes the lock, and keeps the stored data and any unfinished commit", () => {
 			const stored = record({ Lock: lock(), Pending: pending }, { Migrations: ["z"] });
 			const written = writeOf(release(stored, { ...id, seq: 1 }));
 			expect(written.Lock).to.equal(undefined);
@@ -113,7 +113,7 @@ export = () => {
 			expect(keepOf(release(traded, { ...id, seq: 1, part }))).to.equal("unresolved");
 		});
 
-		it("recognizes itself by token and turn", () => {
+		it("recognizes on a retry that it is already stored, by ReleasedToken and Meta.Turn", () => {
 			const released = record({}, { ReleasedToken: "t1" });
 			expect(keepOf(release(released, { ...id, seq: 5, part }))).to.equal("mine");
 			expect(keepOf(release(released, { token: "t1", turn: 2, seq: 5, part }))).to.equal("lost");
@@ -129,10 +129,10 @@ export = () => {
 		});
 	});
 
-	describe("the first write under an adoption, rule 4.2", () => {
+	describe("rule 4.2: the first write of a session that a rejoin took over during its release", () => {
 		const fresh = { token: "t9", turn: 2, seq: 1, adopts: { jobId: "S1", from: [{ token: "t1", turn: 1 }] } };
 
-		it("takes over from the old lock, and opens its own turn", () => {
+		it("replaces the old session's lock and increments Meta.Turn", () => {
 			const written = writeOf(save(held, { ...fresh, time: 1100, part }));
 			expect(written.Lock?.JobId).to.equal("S1");
 			expect(written.Lock?.Token).to.equal("t9");
@@ -141,21 +141,21 @@ export = () => {
 			expect(written.Meta.Turn).to.equal(2);
 		});
 
-		it("takes over from the old session's release, whose stamp goes (rule 4.3)", () => {
+		it("locks the record again and clears ReleasedToken if the old release was stored (rule 4.3)", () => {
 			const written = writeOf(save(record({}, { ReleasedToken: "t1" }), { ...fresh, time: 1100, part }));
 			expect(written.Lock?.Token).to.equal("t9");
 			expect(written.Meta.Turn).to.equal(2);
 			expect(written.Meta.ReleasedToken).to.equal(undefined);
 		});
 
-		it("is refused where the old token is there under another turn: others wrote in between", () => {
+		it("reports a lost lock if Meta.Turn shows that others have locked the record in between", () => {
 			const moved = record({ Lock: lock({ Turn: 3 }) }, { Turn: 3 });
 			expect(keepOf(save(moved, { ...fresh, time: 1100, part }))).to.equal("lost");
 			const released = record({}, { Turn: 3, ReleasedToken: "t1" });
 			expect(keepOf(save(released, { ...fresh, time: 1100, part }))).to.equal("lost");
 		});
 
-		it("recognizes itself: a save by its number, a release by token and turn", () => {
+		it("recognizes on a retry that it is already stored, whether it is a save or a release", () => {
 			const saved = writeOf(save(held, { ...fresh, time: 1100, part }));
 			expect(keepOf(save(saved, { ...fresh, time: 1100, part }))).to.equal("mine");
 			const released = writeOf(release(held, { ...fresh, part }));

@@ -7,7 +7,7 @@ function kindOf(value: unknown): Shape["kind"] {
 
 export = () => {
 	describe("a malformed record is distinguished from a missing one, so defaults never replace it", () => {
-		it("tells nothing, a record and something else apart", () => {
+		it("shapeOf classifies a value as missing, a Baton record or something else", () => {
 			expect(kindOf(undefined)).to.equal("nothing");
 			expect(kindOf(record())).to.equal("record");
 			expect(kindOf(record({ Lock: lock() }))).to.equal("record");
@@ -18,18 +18,18 @@ export = () => {
 			expect(kindOf(false)).to.equal("other");
 		});
 
-		it("takes empty tables for data and for empty lists, as they come back from the store", () => {
+		it("a record is valid with empty tables as its data and lists", () => {
 			expect(kindOf({ Data: {}, Meta: { Turn: 0, Migrations: {}, TransactionIds: {}, Flushed: {} } })).to.equal(
 				"record",
 			);
 		});
 
-		it("takes any data that is there, also false", () => {
+		it("a record is valid if Data is false, and malformed if Data is missing", () => {
 			expect(kindOf(record({ Data: false }))).to.equal("record");
 			expect(kindOf({ Meta: { Turn: 0, Migrations: [] } })).to.equal("other");
 		});
 
-		it("refuses another field, and a Meta that lacks something", () => {
+		it("a record with an unknown field, or an incomplete or invalid Meta, is malformed", () => {
 			expect(kindOf({ ...record(), Extra: 1 })).to.equal("other");
 			expect(kindOf({ Data: 1 })).to.equal("other");
 			expect(kindOf({ Data: 1, Meta: { Turn: 1 } })).to.equal("other");
@@ -40,7 +40,7 @@ export = () => {
 			expect(kindOf(record({}, { Migrations: [1] as never }))).to.equal("other");
 		});
 
-		it("refuses a malformed lock", () => {
+		it("a record with an invalid Lock is malformed", () => {
 			const bad = [
 				{ JobId: "" },
 				{ Token: 5 },
@@ -57,7 +57,7 @@ export = () => {
 			expect(kindOf(record({ Lock: lock({ Tx: true, Presence: false }) }))).to.equal("record");
 		});
 
-		it("refuses a malformed note of the holder's last write", () => {
+		it("a record with an invalid Meta.Written is malformed", () => {
 			const note = { Turn: 1, Seq: 2, Time: 900.5 };
 			expect(kindOf(record({}, { Written: note }))).to.equal("record");
 			for (const bad of [5, {}, { ...note, Turn: -1 }, { ...note, Seq: "2" }, { ...note, Time: "now" }]) {
@@ -65,7 +65,7 @@ export = () => {
 			}
 		});
 
-		it("refuses malformed lanes", () => {
+		it("a record with invalid transaction ids, tokens, flush numbers or Pending is malformed", () => {
 			expect(kindOf(record({}, { TransactionIds: "x" as never }))).to.equal("other");
 			expect(kindOf(record({}, { ReleasedToken: 5 as never }))).to.equal("other");
 			expect(kindOf(record({}, { RefusedTransaction: false as never }))).to.equal("other");
@@ -74,14 +74,14 @@ export = () => {
 			expect(kindOf(record({ Pending: { Id: "x" } as never }))).to.equal("other");
 		});
 
-		it("takes a malformed trade pointer, which recovery reports, but not with a Pending", () => {
+		it("a record is valid with a corrupt trade pointer, but not with both a pointer and a pending transaction", () => {
 			expect(kindOf(record({}, { PendingTransaction: "junk" as never }))).to.equal("record");
 			const Pending = { Id: "x", Data: 1, Migrations: [], JobId: "S1" };
 			expect(kindOf(record({ Pending }))).to.equal("record");
 			expect(kindOf(record({ Pending }, { PendingTransaction: { Key: "k", Token: "t" } }))).to.equal("other");
 		});
 
-		it("takes a trade's journal for something else", () => {
+		it("a trade's journal does not count as a player's record", () => {
 			expect(
 				kindOf({ Kind: "CKTransaction", Token: "t", Id: "i", State: "Preparing", Entries: {}, Settled: {} }),
 			).to.equal("other");

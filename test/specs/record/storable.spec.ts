@@ -26,29 +26,29 @@ class Pet {
 }
 
 export = () => {
-	describe("values that would make every later save fail, such as NaN, bad UTF-8 or a mixed table", () => {
-		it("refuses NaN and infinity, with their place", () => {
+	describe("the validation of values that a DataStore cannot save", () => {
+		it("rejects NaN and infinity, and reports their path", () => {
 			refused({ coins: 0 / 0 }, "data.coins", "NaN");
 			refused({ pets: [{ age: 1 }, { age: math.huge }] }, "data.pets[1].age", "infinite");
 			refused(-math.huge, "data", "infinite");
 		});
 
-		it("refuses functions and threads", () => {
+		it("rejects functions and threads", () => {
 			refused({ onHit: () => {} }, "data.onHit", "function");
 			refused({ job: coroutine.create(() => {}) }, "data.job", "thread");
 		});
 
-		it("refuses an object of a class and any metatable", () => {
+		it("rejects class instances and any table with a metatable", () => {
 			refused({ pet: new Pet() }, "data.pet", "class");
 			refused({ guarded: setmetatable({}, { __index: {} } as never) }, "data.guarded", "metatable");
 		});
 
-		it("refuses userdata and nothing at all", () => {
+		it("rejects userdata and nil", () => {
 			refused({ proxy: newproxy(true) }, "data.proxy", "userdata");
 			refused(undefined, "data", "is nil");
 		});
 
-		it("refuses strings and keys that are not UTF-8", () => {
+		it("rejects strings and keys that are not UTF-8", () => {
 			refused({ name: string.char(0xff) }, "data.name", "UTF-8");
 			refused({ names: { [string.char(0xc3, 0x28)]: 1 } }, "data.names", "UTF-8");
 			// A surrogate half and an overlong form are not UTF-8 either.
@@ -56,7 +56,7 @@ export = () => {
 			refused({ name: string.char(0xc0, 0x80) }, "data.name", "UTF-8");
 		});
 
-		it("refuses mixed tables, sparse arrays, and keys of other types", () => {
+		it("rejects mixed tables, sparse arrays, and keys that are neither strings nor array indices", () => {
 			const mixed = new Map<unknown, unknown>([
 				[1, "one"],
 				["two", 2],
@@ -69,7 +69,7 @@ export = () => {
 			refused({ set: new Set([new Pet()]) }, "data.set", "table");
 		});
 
-		it("refuses cycles, and takes a table that stands twice", () => {
+		it("rejects cycles, and accepts a table that is referenced twice", () => {
 			const loop: { next?: object } = {};
 			loop.next = { back: loop };
 			refused(loop, "data.next.back", "itself");
@@ -77,7 +77,7 @@ export = () => {
 			expect(new Validator().validate({ a: shared, b: shared }).ok).to.equal(true);
 		});
 
-		it("refuses what is nested deeper than 128 tables, also when a part of it was admitted before", () => {
+		it("rejects nesting deeper than 128 tables, even if the inner part was validated before", () => {
 			expect(new Validator().validate(nested(MAX_DEPTH)).ok).to.equal(true);
 			expect(new Validator().validate(nested(MAX_DEPTH + 1)).ok).to.equal(false);
 			const validator = new Validator();
@@ -86,15 +86,15 @@ export = () => {
 			expect(validator.validate({ part }).ok).to.equal(false);
 		});
 
-		it("quotes odd names in paths", () => {
+		it("reports a path from the given root, and quotes keys that are not identifiers", () => {
 			refused({ "my key": 0 / 0 }, 'data["my key"]', "NaN");
 			const answer = new Validator().validate({ a: 0 / 0 }, "defaults");
 			expect(!answer.ok && answer.path).to.equal("defaults.a");
 		});
 	});
 
-	describe("an admitted value is frozen, a refused one is untouched", () => {
-		it("freezes every level", () => {
+	describe("validation freezes accepted data only", () => {
+		it("accepted data is frozen at every level", () => {
 			const value = { pets: [{ name: "Rex" }], bag: {} };
 			expect(new Validator().validate(value).ok).to.equal(true);
 			expect(table.isfrozen(value)).to.equal(true);
@@ -103,7 +103,7 @@ export = () => {
 			expect(table.isfrozen(value.bag)).to.equal(true);
 		});
 
-		it("freezes and remembers nothing when a later part is refused", () => {
+		it("no table is frozen or cached as valid if another part of the data is rejected", () => {
 			const validator = new Validator();
 			const good = { inner: { n: 1 } };
 			const fields = new Map<string, unknown>();
@@ -117,21 +117,21 @@ export = () => {
 			expect(validator.validate(good).ok).to.equal(false);
 		});
 
-		it("freezes and remembers nothing when the whole is too large", () => {
+		it("no table is frozen if the data is too large", () => {
 			const validator = new Validator(100);
 			const part = { n: 1 };
 			expect(validator.validate({ part, text: string.rep("x", 100) }).ok).to.equal(false);
 			expect(table.isfrozen(part)).to.equal(false);
 		});
 
-		it("looks inside a frozen table that it did not freeze itself", () => {
+		it("a table that the game froze itself is still checked", () => {
 			const inner = { n: 0 / 0 };
 			const outer = table.freeze({ inner });
 			expect(new Validator().validate(outer).ok).to.equal(false);
 		});
 	});
 
-	describe("size: an upper bound of the JSON text, escapes counted", () => {
+	describe("the validator's size estimate", () => {
 		const bytesOf = (value: unknown): number => {
 			const answer = new Validator().validate(value);
 			return answer.ok ? answer.bytes : -1;
@@ -140,7 +140,7 @@ export = () => {
 			if (bytesOf(value) < json.size()) error(`${bytesOf(value)} bytes for ${json}`, 2);
 		};
 
-		it("is never below the text", () => {
+		it("is never below the size of the JSON, including escapes", () => {
 			atLeast("plain", '"plain"');
 			atLeast('say "hi"\\/', '"say \\"hi\\"\\\\\\/"');
 			atLeast("\n\0", '"\\u000a\\u0000"');
@@ -158,7 +158,7 @@ export = () => {
 			atLeast({ a: true, b: false }, '{"a":true,"b":false}');
 		});
 
-		it("counts every place of a shared table, and what was admitted before", () => {
+		it("counts a shared table once per reference, even if it was validated before", () => {
 			const validator = new Validator(1000);
 			const part = { text: string.rep("x", 400) };
 			expect(validator.validate(part).ok).to.equal(true);
@@ -166,22 +166,22 @@ export = () => {
 			expect(validator.validate({ a: part, b: part, c: part }).ok).to.equal(false);
 		});
 
-		it("refuses a value over 4 MB less the envelope", () => {
+		it("rejects data that leaves no room for Baton's own fields within 4 MB", () => {
 			expect(new Validator().validate({ text: string.rep("x", 4_100_000) }).ok).to.equal(true);
 			refused({ text: string.rep("x", 4_190_000) }, "data", "bytes");
 		});
 
-		it("refuses tables shared so often that their text would never end", () => {
+		it("rejects data whose shared tables would expand to exponentially large JSON", () => {
 			let value: object = { x: 1 };
 			for (let level = 0; level < 60; level++) value = { a: value, b: value };
 			refused(value, "data", "bytes");
 		});
 	});
 
-	describe("buffers, which nothing freezes", () => {
+	describe("buffers in validated data", () => {
 		const bag = () => ({ name: "bag", inner: { map: buffer.fromstring("abc") }, plain: { n: 1 } });
 
-		it("count with their base64 text", () => {
+		it("count toward the size limit with their base64 size", () => {
 			const answer = new Validator().validate({ map: buffer.create(4) });
 			const json = `{"map":{"m":null,"t":"buffer","base64":"AAAAAA=="}}`;
 			expect(answer.ok && answer.bytes >= json.size()).to.equal(true);
@@ -189,7 +189,7 @@ export = () => {
 			expect(new Validator().validate({ map: buffer.create(3_000_000) }).ok).to.equal(true);
 		});
 
-		it("a copy has buffers of its own, and shares the tables that hold none", () => {
+		it("Validator.copy clones buffers, and reuses the tables that contain none", () => {
 			const validator = new Validator();
 			const value = bag();
 			expect(validator.validate(value).ok).to.equal(true);
@@ -202,7 +202,7 @@ export = () => {
 			expect(validator.copy(value.plain)).to.equal(value.plain);
 		});
 
-		it("a table around one that was admitted before is copied, too", () => {
+		it("Validator.copy also clones a buffer inside a table that was validated earlier", () => {
 			const validator = new Validator();
 			const { inner } = bag();
 			expect(validator.validate(inner).ok).to.equal(true);
@@ -214,14 +214,14 @@ export = () => {
 		});
 	});
 
-	describe("data that a store has given", () => {
+	describe("data loaded from a DataStore", () => {
 		const sizeOf = (value: object): number => {
 			const validator = new Validator();
 			validator.receive(value);
 			return validator.bytesOf(value, math.huge);
 		};
 
-		it("are frozen, and not walked again", () => {
+		it("is frozen, and its tables are not checked again by the next validation", () => {
 			const validator = new Validator();
 			const value = { coins: 1, pets: [{ name: "Rex", bound: true }], bag: {} };
 			validator.receive(value);
@@ -230,7 +230,7 @@ export = () => {
 			expect(answer.ok && answer.fresh).to.equal(1);
 		});
 
-		it("are refused with the path if they hold NaN, infinity or what no store gives", () => {
+		it("is rejected with a path if it contains NaN, infinity, a function or a mixed table", () => {
 			const refusedAfter = (value: object, path: string): void => {
 				const validator = new Validator();
 				validator.receive(value);
@@ -252,7 +252,7 @@ export = () => {
 			);
 		});
 
-		it("have a size that is never below their text", () => {
+		it("has a size estimate that is never below its JSON size", () => {
 			const texts: ReadonlyArray<readonly [value: object, json: string]> = [
 				[{ a: "\0\n" }, '{"a":"\\u0000\\u000a"}'],
 				[["\0", '"'], '["\\u0000","\\""]'],
@@ -268,7 +268,7 @@ export = () => {
 			}
 		});
 
-		it("have an exact size where that decides whether they fit, and pauses come all the way", () => {
+		it("is processed with regular pauses, and measured exactly when near the size limit", () => {
 			const items = new Array<object>();
 			for (let index = 0; index < 100; index++) items.push({ text: string.rep("x", 100) });
 			const validator = new Validator(20_000);
@@ -281,7 +281,7 @@ export = () => {
 			expect(more.ok).to.equal(false);
 		});
 
-		it("keep their buffers apart from copies", () => {
+		it("shares no buffers with its copies", () => {
 			const validator = new Validator();
 			const value = { inner: { map: buffer.fromstring("abc") }, plain: { n: 1 } };
 			validator.receive(value);
@@ -291,7 +291,7 @@ export = () => {
 		});
 	});
 
-	describe("data that an update made of others", () => {
+	describe("the incremental validation of updated data", () => {
 		const items = { sword: { level: 1 }, bow: { level: 2 } };
 		const data = { coins: 5, name: "Ann", items, list: ["a", "b", "c"] };
 		const validateAfter = (changed: object, validator = new Validator()) => {
@@ -299,7 +299,7 @@ export = () => {
 			return validator.validate(changed, "data", data);
 		};
 
-		it("are refused for what is new in them, wherever that is", () => {
+		it("rejects an invalid new value or key at any depth, and reports its path", () => {
 			const refusals: ReadonlyArray<readonly [value: object, path: string, word: string]> = [
 				[{ ...data, coins: 0 / 0 }, "data.coins", "NaN"],
 				[{ ...data, items: { ...items, bow: { level: math.huge } } }, "data.items.bow.level", "infinite"],
@@ -325,7 +325,7 @@ export = () => {
 			}
 		});
 
-		it("never have a size below their text when elements of a list shift", () => {
+		it("never underestimates the JSON size when array elements shift", () => {
 			const [validator, random] = [new Validator(), new SeededRandom(5)];
 			const element = (): defined =>
 				random.chance(0.5) ? "x".rep(100 * random.integer(0, 2)) : ["y".rep(random.integer(0, 200))];
@@ -339,7 +339,7 @@ export = () => {
 			}
 		});
 
-		it("never have a size below their text, and an exact one where it decides whether they fit", () => {
+		it("never underestimates the JSON size over 200 updates, and rejects only data that exceeds the limit", () => {
 			const validator = new Validator(400);
 			let now: { readonly [name: string]: defined } = { a: "x", n: 1 };
 			expect(validator.validate(now).ok).to.equal(true);
@@ -354,7 +354,7 @@ export = () => {
 		});
 	});
 
-	it("a table in many places ends the walk before it has taken all memory [long]", () => {
+	it("validation rejects data that references one table millions of times, without exhausting memory [long]", () => {
 		const validator = new Validator();
 		const before = { a: 1 };
 		validator.validate(before);
@@ -365,7 +365,7 @@ export = () => {
 		expect(validator.validate({ many }, "data", before).ok).to.equal(false);
 	});
 
-	it("knows the size of data although a part of them was data of its own meanwhile", () => {
+	it("the size estimate stays high enough after a nested table was validated as data of its own", () => {
 		const validator = new Validator();
 		const small = { note: "x" };
 		validator.validate(small);
@@ -378,7 +378,7 @@ export = () => {
 		expect(found.ok && found.bytes >= 100000).to.equal(true);
 	});
 
-	it("knows the size of small plain tables whatever comes in their place", () => {
+	it("the size estimate is never below the JSON size as small tables are randomly replaced and moved", () => {
 		const validator = new Validator(5000);
 		const parts: ReadonlyArray<() => defined> = [
 			() => ({ name: "sword", level: 1 }),
@@ -416,7 +416,7 @@ export = () => {
 		expect(!answer.ok && answer.path).to.equal("data.a.level");
 	});
 
-	it("skips what was admitted before: an update costs what is new in it", () => {
+	it("validating an update checks only the tables that are new", () => {
 		const validator = new Validator();
 		const items = new Array<object>();
 		for (let index = 0; index < 1000; index++) items.push({ id: `item${index}` });

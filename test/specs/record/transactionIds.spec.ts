@@ -9,7 +9,7 @@ function listOf(count: number, make: (name: string) => string = (name) => name):
 }
 
 export = () => {
-	it("the newest 20 older purchases stay before the last 200 ids, in order", () => {
+	it("a record keeps its last 200 ids, and before them the 20 newest older purchase ids, in order", () => {
 		const purchases = listOf(25, receiptId);
 		const ids = withAllIds(["trade"], [...purchases, ...listOf(300)]);
 		const wanted = [
@@ -20,7 +20,7 @@ export = () => {
 	});
 
 	for (const last of ["trade", receiptId("P")]) {
-		it(`an id that followed "${last}" may be dropped once that is not among the last 200`, () => {
+		it(`mayHaveDropped returns true once the id "${last}" is no longer among a record's last 200`, () => {
 			const after = (count: number) => record({}, { TransactionIds: withAllIds([last], listOf(count)) });
 			const answers = [0, 199, 200, 201].map((count) => mayHaveDropped(after(count), [last]));
 			same(answers.join(), "false, false, true, true", "the answers");
