@@ -1,7 +1,7 @@
 import { ANN, BOB, keyOf, playPets } from "./petShop";
 
 export = () => {
-	it("rule 5.5: a journal that a late write has made anew takes no decision", () => {
+	it("rule 5.5: an aborted trade cannot commit after a late write has recreated its deleted journal", () => {
 		playPets((shop, other, world) => {
 			const journals = { keyPrefix: "CKTxn_", op: "UpdateAsync", count: 1 };
 			shop.fault({ ...journals, effect: "landLate", seconds: 20 });
@@ -17,7 +17,7 @@ export = () => {
 		});
 	});
 
-	it("rule T2.2: the write that ends an aborted trade stores the play that its lost prepare had", () => {
+	it("rule T2.2: edits made before an aborted trade survive a crash right after the trade's cleanup write", () => {
 		playPets((shop, other, world) => {
 			shop.pay(BOB, 7);
 			world.wait(5);
@@ -34,7 +34,7 @@ export = () => {
 		});
 	});
 
-	it("without tails, an autosave that has found edits on top of a commit follows that commit", () => {
+	it("with the log disabled, an autosave that was due during a slow trade runs right after the trade commits", () => {
 		for (const startSeconds of [0, 20, 40]) {
 			playPets(
 				(shop, _, world) => {

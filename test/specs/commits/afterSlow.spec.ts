@@ -19,7 +19,7 @@ const SEQUELS: ReadonlyArray<[string, (shop: PetShop) => unknown]> = [
 
 export = () => {
 	for (const [name, sequel] of SEQUELS) {
-		it(`rule E7: a gift on top of a slow commit stays whole if ${name} as it ends`, () => {
+		it(`rule E7: a transfer made during a slow commit survives a crash if ${name} right after that commit`, () => {
 			for (const kind of ["trade", "transaction"]) {
 				for (const seconds of [0.05, 0.3, 1, 4]) {
 					playPets((shop, other, world) => {

@@ -94,7 +94,7 @@ const onSquare = (body: (square: Square, lobby: Game) => void) =>
 	playWith({ profile: "live" }, (lobby: Game) => body(new Square(lobby), lobby));
 
 export = () => {
-	it("without a queue, a trade runs in its caller's frame and uses its journal, and cancels take no time", () => {
+	it("on an idle server, a trade runs in its caller's frame and uses a journal, and cancelled trades do not yield", () => {
 		onSquare((square, lobby) => {
 			const [[a, b], began] = [square.profiles, lobby.world.now()];
 			lobby.run(() => {
@@ -107,7 +107,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: below the pace, a trade behind queued ones runs before a check of its caller is outdated", () => {
+	it("rule E27: without congestion, a trade's function runs immediately even if other commits are queued", () => {
 		onSquare((square, lobby) => {
 			const [ann, bob] = [square.profiles[6], square.profiles[7]];
 			lobby.set(ann, 1).unwrap();
@@ -121,7 +121,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: no trade waits at 60 a minute [long]", () => {
+	it("rule E27: no trade waits at a rate of 60 trades a minute [long]", () => {
 		simulate({ profile: "live" }, (world) => {
 			const result = measureWaits(world, { players: 20, callsPerMinute: 60, messageShare: 0, seconds: 60 });
 			expect(result.calls > 40).to.equal(true);
@@ -129,7 +129,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: behind a commit without a redo record, only two commits queue, until it has ended", () => {
+	it("rule E27: only two more commits can start until a commit without a redo record has finished", () => {
 		onSquare((square, lobby) => {
 			square.startSend(0);
 			for (const pair of [1, 2, 3]) square.start(pair);
@@ -141,7 +141,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: with the log in the DataStore, no third slow commit queues behind two without a redo record", () => {
+	it("rule E27: with the log in the DataStore, three slow transactions with messages cause no commit_slow warning", () => {
 		playWith({ driver: { logStore: "dataStore" } }, (lobby: Game) => {
 			const square = new Square(lobby);
 			for (const pair of [0, 1, 2]) {
@@ -163,7 +163,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: a commit without a redo record neither waits nor becomes late behind a long queue", () => {
+	it("rule E7: a transaction with a message starts immediately behind ten trades, and commits without commit_slow", () => {
 		onSquare((square, lobby) => {
 			for (const pair of $range(0, 9)) square.start(pair);
 			const call = square.startSend(10);
@@ -174,7 +174,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: a commit without a redo record is not skipped early", () => {
+	it("rule E7: three overlapping transactions with messages cause no commit_slow warning", () => {
 		onSquare((square, lobby) => {
 			for (const pair of [0, 1, 2]) square.startSend(pair);
 			lobby.world.wait(10);
@@ -182,7 +182,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: a crash splits no transfer between commits that were skipped early [long]", () => {
+	it("rule E7: a crash splits no transfer made between queued trades and a transaction with a message [long]", () => {
 		for (const seconds of $range(0, 3, 0.25)) {
 			onSquare((square, lobby) => {
 				const { profiles } = square;
@@ -206,7 +206,7 @@ export = () => {
 		}
 	});
 
-	it("rule E7: above the pace, the queue from before is shortened", () => {
+	it("rule E7: a trade queued behind ten others returns within 5 s if the server becomes congested", () => {
 		onSquare((square, lobby) => {
 			for (const pair of $range(0, 9)) square.start(pair);
 			const call = lobby.start(() => square.trade(10));
@@ -216,7 +216,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: above the pace and behind a queued commit, calls wait, and then run together on the latest data", () => {
+	it("rule E27: on a congested server, new trades wait, and then run in one frame on the latest data", () => {
 		onSquare((square, lobby) => {
 			square.congest();
 			const calls = [2, 3, 4, 5].map((pair) => square.start(pair));
@@ -232,7 +232,7 @@ export = () => {
 		[2, 0],
 		[4.5, 1],
 	]) {
-		it(`rule E7: a queued commit without a redo record is ${warnings === 0 ? "not late after 6" : "late after 7"} s`, () => {
+		it(`rule E7: a queued commit without a redo record ${warnings === 0 ? "causes no commit_slow within 6" : "warns with commit_slow after 7"} s`, () => {
 			playWith({}, (lobby: Game) => {
 				const square = new Square(lobby);
 				const payer = square.profiles[2];
@@ -255,7 +255,7 @@ export = () => {
 		});
 	}
 
-	it("rule E7: a queued trade gets that time too if a commit without a redo record follows it", () => {
+	it("rule E7: a queued trade of about 6 s causes no commit_slow if a commit without a redo record follows it", () => {
 		playWith({}, (lobby: Game) => {
 			const square = new Square(lobby);
 			const guild = lobby.run(() => lobby.driver.lockless("Guild").unwrap());
@@ -271,7 +271,7 @@ export = () => {
 		});
 	});
 
-	it("above the pace, a trade beside another commit uses a marker, although it does not wait", () => {
+	it("at a high commit rate, a second concurrent trade starts immediately, but uses a marker instead of a journal", () => {
 		onSquare((square, lobby) => {
 			square.exceedPace();
 			for (const pair of [0, 1]) lobby.start(() => square.trade(pair));
@@ -280,7 +280,7 @@ export = () => {
 		});
 	});
 
-	it("a loop of calls in one frame is not split", () => {
+	it("at a high commit rate, eight trades called in one frame all start in that frame", () => {
 		onSquare((square, lobby) => {
 			square.exceedPace();
 			square.start(0);
@@ -291,7 +291,7 @@ export = () => {
 		});
 	});
 
-	it("waiting calls start together although listeners edit their own players", () => {
+	it("trades that wait on a congested server start together even if onChanged listeners edit their own players", () => {
 		onSquare((square, lobby) => {
 			square.exceedPace();
 			for (const profile of square.profiles) profile.onChanged.once(() => profile.increment("coins", 10));
@@ -305,7 +305,7 @@ export = () => {
 		});
 	});
 
-	it("rule E5: a commit that a listener spawns or defers waits for that listener's edit", () => {
+	it("rule E5: a trade that an onChanged listener spawns or defers is not written before that listener's edit", () => {
 		for (const [start, isInGroup] of [
 			["spawn", true],
 			["defer", true],
@@ -329,7 +329,7 @@ export = () => {
 		}
 	});
 
-	it("a call does not time out while the calls before it keep starting [long]", () => {
+	it("a transaction on a congested server waits over a minute without timing out while the queue moves [long]", () => {
 		onSquare((square, lobby) => {
 			const { profiles } = square;
 			const treasury = lobby.load("Treasury");
@@ -346,7 +346,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: if listeners make transfers, commits go one at a time and none is late", () => {
+	it("rule E27: 24 transactions whose onChanged listeners make transfers all commit without commit_slow", () => {
 		onSquare(({ profiles }, lobby) => {
 			const treasury = lobby.load("Treasury");
 			const calls = profiles.map((profile, index) =>
@@ -365,7 +365,7 @@ export = () => {
 		});
 	});
 
-	it("a player who leaves while the call waits gets released, and the partner is free again", () => {
+	it("a trade that waits on a congested server returns released if a player leaves, and frees the partner", () => {
 		onSquare((square, lobby) => {
 			square.congest();
 			const call = square.start(2);
@@ -379,7 +379,7 @@ export = () => {
 		});
 	});
 
-	it("a shutdown starts no waiting call", () => {
+	it("a trade that waits on a congested server returns released at shutdown, and changes nothing", () => {
 		onSquare((square, lobby) => {
 			square.congest();
 			const call = square.start(2);
@@ -389,7 +389,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: purchases never wait, and make no trade wait", () => {
+	it("rule E27: nonstop purchases keep completing, and make no trade wait", () => {
 		onSquare((square, lobby) => {
 			square.buyForever();
 			lobby.world.wait(40);
@@ -409,7 +409,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: purchases between commits without a redo record make none of them late", () => {
+	it("rule E7: nonstop purchases between transactions with messages cause no commit_slow warning", () => {
 		onSquare((square, lobby) => {
 			square.buyForever();
 			for (const pair of $range(0, 9)) {
@@ -422,7 +422,7 @@ export = () => {
 		});
 	});
 
-	it("a trade that gets no turn in a minute returns busy", () => {
+	it("a waiting trade returns busy without running its function if the commit queue stalls for a minute", () => {
 		onSquare((square, lobby) => {
 			square.exceedPace();
 			rawset(backlogOf(lobby.server.platform), "hasQueued", () => true);
@@ -446,7 +446,7 @@ export = () => {
 		});
 	});
 
-	it("waiting calls that use much CPU time start in different frames", () => {
+	it("transactions that wait on a congested server start in different frames if they use much CPU time", () => {
 		simulate({ profile: "live" }, (world) => {
 			const on = world.startServer();
 			const { platform, clock } = withScanCost(on.platform);
@@ -467,7 +467,7 @@ export = () => {
 	});
 
 	for (const yields of [false, true]) {
-		it(`a TradeAsync that has waited fires ${yields ? "a yielding " : ""}OnSave again, and sees no spent coins`, () => {
+		it(`a TradeAsync delayed by congestion fires ${yields ? "a yielding " : ""}OnSave again, so that its function sees current data`, () => {
 			onSquare((square, lobby) => {
 				const store = lobby.run(() => create(lobby.server.platform).New("Wallets", { coins: 0 }));
 				const payer = lobby.run(() => store.StartSessionAsync("Payer"));
@@ -519,7 +519,7 @@ export = () => {
 		});
 	}
 
-	it("a full plaza stays within its players' write quota, and a shutdown saves everybody [long]", () => {
+	it("50 players who trade nonstop stay within their write quota, and lose nothing at shutdown [long]", () => {
 		simulate({ profile: "near" }, (world) => {
 			const result = playCrowd(world, {
 				crowd: "plaza",

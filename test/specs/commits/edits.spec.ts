@@ -7,8 +7,8 @@ export = () => {
 	for (const kind of KINDS) {
 		const pet = petOf(kind);
 
-		describe(`during a ${kind}`, () => {
-			it("rule E2: ten clicks a second buy one pet with the coins for one", () => {
+		describe(`edits during a commit (${kind})`, () => {
+			it("rule E2: take effect immediately, so rapid clicks cannot spend the same coins twice", () => {
 				playPets((shop) => {
 					const bob = shop.of(BOB);
 					shop.pay(BOB, 1000);
@@ -21,7 +21,7 @@ export = () => {
 				});
 			});
 
-			it("rule E6: a gift arrives once, in either order and whoever leaves", () => {
+			it("rule E6: transfer an item exactly once, whichever edit comes first and whichever player leaves", () => {
 				for (const addsFirst of [true, false]) {
 					for (const leaver of [ANN, BOB, CAT]) {
 						playPets((shop, other) => {
@@ -36,7 +36,7 @@ export = () => {
 			});
 
 			for (const release of RECENT_RELEASES) {
-				it(`rule E3, E4, E5: a crash at any moment tears no gift, also for ${release} [long]`, () => {
+				it(`rule E3, E4, E5: a crash at any moment splits no transfer, if the next server runs version ${release} [long]`, () => {
 					for (const action of ["saves", "leaves", "trades"]) {
 						for (let seconds = 0.2; seconds < 4.5; seconds += 0.35) {
 							playPets(
@@ -73,7 +73,7 @@ export = () => {
 				});
 			}
 
-			it("rule E8: a loop pays 600 of 600 coins through an outage of five minutes [long]", () => {
+			it("rule E8: are all saved after a five-minute outage, and nobody is kicked [long]", () => {
 				for (const seconds of [0, 0.7, 1.2, 1.7]) {
 					playPets((shop, other, world) => {
 						shop.begin(kind);
@@ -93,7 +93,7 @@ export = () => {
 		});
 	}
 
-	it("rule E1: an id answers busy while it runs and committed afterwards, and refused data are never shown", () => {
+	it("rule E1: a repeated trade id returns busy while it runs and committed later, and invalid data fires no onChanged", () => {
 		playPets((shop) => {
 			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
 			const seen = new Array<number>();
@@ -119,7 +119,7 @@ export = () => {
 		});
 	});
 
-	it("rule E2: all participants show the outcome before any handler runs, and handlers may edit", () => {
+	it("rule E2: all participants have a transaction's result before any onChanged handler runs, and handlers may edit", () => {
 		playPets((shop) => {
 			const [ann, bob, guild] = [shop.of(ANN), shop.of(BOB), shop.guild()];
 			const seen = new Array<string>();
@@ -132,7 +132,7 @@ export = () => {
 		});
 	});
 
-	it("rule E2: a save under way does not put off the outcome", () => {
+	it("rule E2: a commit takes effect in memory immediately, even while a save is in flight", () => {
 		for (const kind of ["trade", "transaction", "purchase"] as const) {
 			playPets((shop, _, world) => {
 				shop.pay(BOB);
@@ -144,7 +144,7 @@ export = () => {
 		}
 	});
 
-	it("rule E6: a message counts once if its effect still waits in the backlog at a crash", () => {
+	it("rule E6: a message received during other players' slow trade is applied exactly once after a crash", () => {
 		playPets((shop, other, world) => {
 			shop.outage({ keyPrefix: "CKTxn" });
 			shop.begin("trade");
@@ -158,7 +158,7 @@ export = () => {
 		});
 	});
 
-	it("one trade after another does not keep a save waiting", () => {
+	it("save returns within 6 s although the player makes 20 trades in a row", () => {
 		playPets((shop) => {
 			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
 			shop.start(() => {
@@ -180,7 +180,7 @@ export = () => {
 		});
 	});
 
-	it("a function of a shared commit cannot edit under the outcome of an earlier one", () => {
+	it("of two transactions batched on one lockless key, the second throws if it edits a profile of the first", () => {
 		playPets((shop) => {
 			const [ann, bob, guild] = [shop.of(ANN), shop.of(BOB), shop.guild()];
 			const first = shop.start(() =>

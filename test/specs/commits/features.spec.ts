@@ -8,8 +8,8 @@ export = () => {
 	for (const kind of KINDS) {
 		const pet = petOf(kind);
 
-		describe(`with edits on top of a ${kind}`, () => {
-			it("the giver may rejoin, change servers, or come back from a failed teleport", () => {
+		describe(`a transfer made while a commit (${kind}) is being saved`, () => {
+			it("is kept if the giver rejoins, changes servers, or is released and reacquired", () => {
 				for (const way of ["rejoins", "hops", "reacquires"]) {
 					playPets((shop, other, world) => {
 						const bob = shop.of(BOB);
@@ -27,7 +27,7 @@ export = () => {
 				}
 			});
 
-			it("onReleasing handlers and a second driver are stored at shutdown, also on shared records", () => {
+			it("is saved at shutdown along with onReleasing edits and a second driver's edits, also with shareWith", () => {
 				for (const isShared of [false, true]) {
 					playPets(
 						(shop, other) => {
@@ -47,7 +47,7 @@ export = () => {
 				}
 			});
 
-			it("clients follow at once, and a leaderboard only once the data are stored", () => {
+			it("reaches the replica before the commit returns, and the leaderboard after it is saved", () => {
 				playPets((shop, _, world) => {
 					const network = new Network(shop, ({ pets }) => ({ pets }));
 					const score = ({ pets }: { readonly pets: ReadonlyArray<string> }) =>
@@ -66,7 +66,7 @@ export = () => {
 				});
 			});
 
-			it("a gift to a profile of the drop-in is not saved ahead of the commit", () => {
+			it("is neither duplicated nor lost by a crash if its receiver is a drop-in profile that calls Save", () => {
 				for (const seconds of [0.3, 0.8, 1.5, 2.5, 4]) {
 					playPets((shop, other, world) => {
 						const open = ({ server }: typeof shop) =>
@@ -92,7 +92,7 @@ export = () => {
 				}
 			});
 
-			it("a restore of the partner from another server waits for the commit", () => {
+			it("is not dropped when another server calls restoreAt on the giver's partner", () => {
 				playPets((shop, other, world) => {
 					const at = other.server.platform.time();
 					const commit = shop.begin(kind);

@@ -6,7 +6,7 @@ const PLOT = "x".rep(300000);
 
 export = () => {
 	for (const kind of ["trade", "transaction", "guild"] as const) {
-		it(`rule E13: a ${kind} that makes a throttled record large again drops no edit`, () => {
+		it(`rule E13: a commit (${kind}) that grows a record beyond its remaining write quota aborts without dropping edits`, () => {
 			playPets((shop, other, world) => {
 				const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
 				const builder = kind === "guild" ? shop.guild() : bob;

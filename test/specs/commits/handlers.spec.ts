@@ -24,7 +24,7 @@ const REACTIONS: ReadonlyArray<[string, (shop: PetShop) => unknown]> = [
 
 export = () => {
 	for (const [what, react] of REACTIONS) {
-		it(`rule E4: ${what} in an onChanged handler does not part a gift`, () => {
+		it(`rule E4: a crash does not split a transfer if an onChanged handler starts ${what} between its edits`, () => {
 			for (const phase of [0, 1, 2]) {
 				for (const seconds of [0.3, 1, 2, 3.5]) {
 					playPets((shop, other, world) => {
@@ -41,7 +41,7 @@ export = () => {
 		});
 	}
 
-	it("no thread that waits on a session wakes while its profile refuses calls for a commit's function", () => {
+	it("a thread that waits on a session never resumes inside a transaction's function, where its update would throw", () => {
 		playPets((shop, _, world) => {
 			const cat = shop.of(CAT);
 			const answers = new Set<boolean>();
@@ -54,7 +54,7 @@ export = () => {
 		});
 	});
 
-	it("rule E2: a commit that a handler begins shows its outcome in that frame", () => {
+	it("rule E2: a transaction started in an onChanged handler takes effect in the same frame", () => {
 		playPets((shop, _, world) => {
 			const cat = shop.of(CAT);
 			const seen = new Array<number>();

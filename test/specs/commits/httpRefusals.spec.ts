@@ -62,7 +62,7 @@ export = () => {
 			["send", [0]],
 		] as const)
 			for (const writes of steps)
-				it(`a ${kind} outlasts HTTP ${status} after ${writes} writes`, () =>
+				it(`a ${kind} and the edits after it survive 40 s of HTTP ${status} that start after ${writes} writes`, () =>
 					play((shop, other, refuse) => {
 						refuse(status, 40, writes);
 						commitAndGive(shop, kind);
@@ -72,7 +72,7 @@ export = () => {
 						same(`${state(other, kind)}|${ended}`, `${WHOLE}|`, "owners, coins and kicks");
 					}));
 		for (const kind of ["trade", "transaction", "purchase"] as const) {
-			it(`a ${kind} is whole after a close during HTTP ${status}`, () =>
+			it(`a ${kind} and the edits after it are recovered after a shutdown during HTTP ${status} errors`, () =>
 				play((shop, other, refuse) => {
 					refuse(status, 60);
 					closeInCommit(shop, kind);
@@ -81,14 +81,14 @@ export = () => {
 		}
 		for (const writes of [0, 2, 4, 6])
 			for (const seconds of [1.5, 3])
-				it(`a redo record outlasts ${seconds} s of HTTP ${status} after ${writes} writes of the next server`, () =>
+				it(`a redo record is recovered although the next server gets HTTP ${status} for ${seconds} s after ${writes} writes`, () =>
 					play((shop, other, refuse) => {
 						refuse(503, 60);
 						closeInCommit(shop, "trade");
 						refuse(status, seconds, writes);
 						same(state(other), WHOLE, "owners and coins");
 					}));
-		it(`a redo record outlasts one HTTP ${status} for a partner's record`, () =>
+		it(`a redo record is recovered although one request for the partner's record gets HTTP ${status}`, () =>
 			play((shop, other, refuse) => {
 				refuse(503, 60);
 				closeInCommit(shop, "trade");
@@ -96,7 +96,7 @@ export = () => {
 				same(state(other), WHOLE, "owners and coins");
 			}));
 		for (const isBack of [false, true])
-			it(`a giver leaves during ten minutes of HTTP ${status}, and joins ${isBack ? "before the close" : "after the close"}`, () =>
+			it(`a giver who leaves during ten minutes of HTTP ${status} loads without the gift ${isBack ? "before" : "after"} the old server shuts down`, () =>
 				play((shop, other, refuse) => {
 					refuse(status, 600);
 					shop.give(ANN, CAT);
@@ -107,7 +107,7 @@ export = () => {
 				}));
 		for (const seconds of [20, 120])
 			for (const hasTrade of [false, true])
-				it(`a giver leaves during ${seconds} s of HTTP ${status}, ${hasTrade ? "in" : "without"} a trade`, () =>
+				it(`a transfer is kept if its giver leaves during ${seconds} s of HTTP ${status}, ${hasTrade ? "in" : "without"} a trade`, () =>
 					play((shop, other, refuse) => {
 						refuse(status, seconds, hasTrade ? 4 : 0);
 						if (hasTrade) commitAndGive(shop, "trade");
@@ -119,7 +119,7 @@ export = () => {
 					}));
 	}
 
-	it("a proxy's 404 in place of the record server ends no session", () =>
+	it("40 s of HTTP 404 from a proxy in front of the record server end no session and lose no purchase", () =>
 		simulate({ profile: "live" }, (world) => {
 			const records = new RecordServer();
 			let downUntil = 0;

@@ -13,7 +13,7 @@ function keepOne(shop: PetShop): void {
 }
 
 export = () => {
-	it("rule E9: without edits on top a full inbox aborts, and nothing is kept", () => {
+	it("rule E9: a transaction without later edits aborts if its recipient's inbox is full, and keeps no message", () => {
 		playPets((shop) => {
 			shop.setInbox(true);
 			expect(`${shop.answer(shop.begin("send"))} ${shop.owners()} ${shop.kept()}`).to.equal(`aborted ${ANN} 0`);
@@ -38,7 +38,7 @@ export = () => {
 		],
 	];
 	for (const [name, refuse] of REFUSALS) {
-		it(`rule E11: ${name} drops no edit though everybody leaves, and the message arrives once`, () => {
+		it(`rule E11: a transaction with later edits commits at shutdown despite ${name}, and its message arrives once`, () => {
 			playPets((shop, other, world) => {
 				refuse(shop);
 				const commit = shop.begin("send");
@@ -53,7 +53,7 @@ export = () => {
 		});
 	}
 
-	it("rule E11: a message that may have landed is sent again, not kept", () => {
+	it("rule E11: a transaction's message whose response is lost is retried, not kept in the sender's record", () => {
 		playPets((shop, _, world) => {
 			shop.outage({ key: keyOf(DAN), effect: "loseAnswer", until: world.now() + 50 });
 			const commit = shop.begin("send");
@@ -64,7 +64,7 @@ export = () => {
 		});
 	});
 
-	it("rule E11: one member's refused message does not abort a shared commit under another's edits", () => {
+	it("rule E11: two transactions batched on a lockless key commit if one's message is rejected and the other has later edits", () => {
 		playPets((shop, _, world) => {
 			shop.setInbox(true);
 			const guild = shop.guild();
@@ -80,7 +80,7 @@ export = () => {
 		});
 	});
 
-	it("rule E11: a sender with three kept messages is refused before anything changes, until they have arrived [long]", () => {
+	it("rule E11: a transaction's send aborts while the sender's record keeps three undelivered messages [long]", () => {
 		playPets((shop, _, world) => {
 			shop.setInbox(true);
 			const send = () => {
@@ -101,7 +101,7 @@ export = () => {
 	});
 
 	for (const effect of ["crashAfter", "loseAnswer", "landLate", "duplicate"] as const) {
-		it(`rule E11: it arrives once with ${effect} at each write of the forwarding, though its id is forgotten [long]`, () => {
+		it(`rule E11: a message kept by its sender arrives once despite ${effect} at any write, even if its id has expired [long]`, () => {
 			for (let nth = 1; nth <= 5; nth++) {
 				playPets((shop, other, world) => {
 					keepOne(shop);
@@ -121,7 +121,7 @@ export = () => {
 		});
 	}
 
-	it("rule E11: two servers that forward it deliver it once [long]", () => {
+	it("rule E11: a message kept in its sender's record arrives once if two servers forward it [long]", () => {
 		for (let seed = 1; seed <= 8; seed++) {
 			playPets(
 				(shop, other, world) => {
@@ -137,7 +137,7 @@ export = () => {
 		}
 	});
 
-	it("47c3ce2 leaves a kept message for a server that knows it", () => {
+	it("version 47c3ce2 preserves a message kept in its sender's record, and a current server then delivers it", () => {
 		playPets(
 			(shop, other, world) => {
 				keepOne(shop);
@@ -156,7 +156,7 @@ export = () => {
 		);
 	});
 
-	it("a restore of its sender does not send it again [long]", () => {
+	it("restoreAt on a sender does not resend a kept message that has since been delivered [long]", () => {
 		playPets((shop, other, world) => {
 			keepOne(shop);
 			shop.desert();
@@ -174,7 +174,7 @@ export = () => {
 		});
 	});
 
-	it("rule E11: a try that has timed out finds room while the next one's refusal is on its way", () => {
+	it("rule E11: a transaction's message arrives once if its timed-out write arrives while a retry reports a full inbox", () => {
 		playPets((shop, _, world) => {
 			shop.setInbox(true);
 			const slow = { key: keyOf(DAN), op: "UpdateAsync", effect: "delay", count: 1 } as const;

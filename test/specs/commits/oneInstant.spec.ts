@@ -3,7 +3,7 @@ import { same } from "../assertions";
 import { Town } from "../../simulation/mixed/town";
 import { Findings } from "../../simulation/common/sideGame";
 
-/** The judge of the search watches a server with a drop-in beside a driver. */
+/** Runs `play` under the simulation's invariant checks, on a server with a drop-in and a driver. */
 function judged(play: (town: Town, world: World) => void): void {
 	for (const library of ["ProfileStore", "ProfileService"] as const) {
 		const findings = new Findings(new World({ seed: 1, profile: "live", maxSeconds: 3000 }));
@@ -17,7 +17,7 @@ function judged(play: (town: Town, world: World) => void): void {
 }
 
 export = () => {
-	it("rule E23: a commit does not part a purchase across two APIs that came before it", () => {
+	it("rule E23: a transfer between a drop-in and a driver stays atomic if a trade follows it", () => {
 		judged((town, world) => {
 			const shop = town.open([1, 2, 3]);
 			shop.server.run(() => shop.give(1, "coins", 1, "pets"));
@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("rule E23: nor one that comes while it runs", () => {
+	it("rule E23: a transfer between a drop-in and a driver stays atomic if it is made during a trade", () => {
 		for (const side of ["pets", "coins"] as const) {
 			judged((town, world) => {
 				const shop = town.open([1, 2, 3]);
@@ -43,7 +43,7 @@ export = () => {
 	});
 
 	for (const side of ["pets", "coins"] as const) {
-		it(`rule 9.17: a message of ${side === "pets" ? "a driver" : "the drop-in"} waits for the changes before it`, () => {
+		it(`rule 9.17: a message from ${side === "pets" ? "a driver" : "the drop-in"} is not stored before the server's earlier edits`, () => {
 			for (const isTrading of [false, true]) {
 				judged((town) => {
 					const shop = town.open([1, 3, 4]);

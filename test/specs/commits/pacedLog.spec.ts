@@ -12,7 +12,7 @@ const driver = { defaults: { coins: 0, sign: "" } };
 
 export = () => {
 	for (const isSaving of [false, true]) {
-		it(`rule E7: a paced log makes no commit without a redo record late (a save waits: ${isSaving}) [long]`, () => {
+		it(`rule E7: a large, less frequent log causes no commit_slow for a lockless transaction (pending save: ${isSaving}) [long]`, () => {
 			playWith<Data>({ driver, profile: "live" }, (host, world) => {
 				const [writer, giver, taker] = [1, 2, 3].map((user) => host.join(user).profile);
 				const guild = host.run(() =>

@@ -25,7 +25,7 @@ const FLOODS: ReadonlyArray<[string, (by: PetShop) => unknown]> = [
 export = () => {
 	for (const [name, flood] of FLOODS) {
 		for (const isHere of [true, false]) {
-			it(`rule E13: the ${name} of ${isHere ? "its own" : "another"} server leave a commit the key's quota [long]`, () => {
+			it(`rule E13: a commit on a 200 KB record succeeds while ${isHere ? "its own" : "another"} server floods the key with ${name} [long]`, () => {
 				for (const kind of KINDS) {
 					playPets(
 						(shop, other, world) => {
@@ -41,7 +41,7 @@ export = () => {
 		}
 	}
 
-	it("rule E13: so do 200 reads in one frame [long]", () => {
+	it("rule E13: a trade on a 200 KB record commits after 200 peeks of that key in one frame [long]", () => {
 		playPets(
 			(shop, other, world) => {
 				for (let count = 0; count < 200; count++) other.start(() => other.driver.peek(BOB));
@@ -52,7 +52,7 @@ export = () => {
 		);
 	});
 
-	it("rule E13: a commit waits for the quota that saves have used, also those on the server before [long]", () => {
+	it("rule E13: a commit succeeds after saves on this or the previous server have used up the key's write quota [long]", () => {
 		for (const kind of KINDS) {
 			for (const hops of [false, true]) {
 				playPets(
@@ -72,7 +72,7 @@ export = () => {
 		}
 	});
 
-	it("rule E13: saves without a pause drop no edit [long]", () => {
+	it("rule E13: nonstop saves of a 200 KB record do not cause edits made during a trade to be dropped [long]", () => {
 		for (const seconds of [5, 9, 45, 62, 70]) {
 			playPets(
 				(shop, other, world) => {
@@ -85,7 +85,7 @@ export = () => {
 		}
 	});
 
-	it("rule E13: a lockless key is locked only with room for its prepare [long]", () => {
+	it("rule E13: a transaction commits on a lockless key whose write quota another server has just used up [long]", () => {
 		playPets(
 			(shop, other, world) => {
 				const guild = other.guild();
@@ -103,7 +103,7 @@ export = () => {
 		);
 	});
 
-	it("rule E13: a flooded recipient and a flooded sender drop no edit [long]", () => {
+	it("rule E13: a transaction's message arrives, and no edit is dropped, while messages flood sender and recipient [long]", () => {
 		playPets(
 			(shop, other, world) => {
 				const stop = other.click(() => other.tip.send(DAN, 0));
@@ -118,7 +118,7 @@ export = () => {
 	});
 
 	for (const what of ["messages", "reads", "saves"]) {
-		it(`rule E13: ${what} leave a commit the server's requests [long]`, () => {
+		it(`rule E13: a commit succeeds while a flood of ${what} competes for the server's request budget [long]`, () => {
 			for (const kind of KINDS) {
 				playPets((shop, other, world) => {
 					for (let user = 10; what === "saves" && user < 40; user++) shop.join(user);
@@ -139,7 +139,7 @@ export = () => {
 		});
 	}
 
-	it("rule E13: a release gives way to commits no longer once its player is back", () => {
+	it("rule E13: a rejoin takes under 2 s although its release was waiting to leave request budget for a commit", () => {
 		playPets((shop, _, world) => {
 			shop.outage({ store: MARKER_STORE, until: world.now() + 60 });
 			shop.begin("guild");
@@ -155,7 +155,7 @@ export = () => {
 		});
 	});
 
-	it("rule E5: a lockless key prepares within its lease, though the commit waits for its turn", () => {
+	it("rule E5: a transaction on a contended lockless key commits although it queues for longer than lockTtlSeconds", () => {
 		playPets((shop, other, world) => {
 			const [cat, guild, theirs] = [shop.of(CAT), shop.guild(), other.guild()];
 			shop.outage({ key: keyOf(BOB), until: world.now() + 10 });
@@ -175,7 +175,7 @@ export = () => {
 		});
 	});
 
-	it("rule E14: neither a closing server nor a refused message aborts the commit on a lockless key", () => {
+	it("rule E14: another server's shutdown flush or rejected message does not abort a transaction on a lockless key", () => {
 		for (const closes of [true, false]) {
 			playPets((shop, other, world) => {
 				const record = shop.record(GUILD)!;
@@ -194,7 +194,7 @@ export = () => {
 		}
 	});
 
-	it("rule E14: nor does an escrow of its own server when that closes", () => {
+	it("rule E14: an escrow on a lockless key does not abort its own server's transaction on that key at shutdown", () => {
 		playPets((shop, other, world) => {
 			const guild = shop.guild();
 			const donate = shop.run(() =>
@@ -214,7 +214,7 @@ export = () => {
 		});
 	});
 
-	it("rule E14: a server's own fetch aborts none of its commits, however long that takes", () => {
+	it("rule E14: fetch does not abort its own server's transaction on that key, even one that is stuck for 100 s", () => {
 		playPets((shop, other, world) => {
 			const guild = shop.guild();
 			shop.outage({ key: keyOf(BOB), until: world.now() + 100 });
@@ -228,7 +228,7 @@ export = () => {
 		});
 	});
 
-	it("a small record counts no traffic, and a broken count keeps nobody out", () => {
+	it("a small record stores no Meta.Traffic, and a corrupt Meta.Traffic blocks neither a load nor a commit", () => {
 		playPets((shop, _, world) => {
 			const record = shop.record(keyOf(DAN))!;
 			world

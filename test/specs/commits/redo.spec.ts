@@ -20,7 +20,7 @@ const TORN = `${ANN}, ${CAT} 0`;
 
 export = () => {
 	for (const kind of REDONE) {
-		it(`rule E15: the edits on top of a stuck ${kind} outlast a crash or a close`, () => {
+		it(`rule E15: edits made during a stuck ${kind} survive a crash or a shutdown`, () => {
 			for (const how of ENDS) {
 				for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
 					playPets((shop, other, world) => {
@@ -40,7 +40,7 @@ export = () => {
 		});
 	}
 
-	it("rule E15: a purchase that only the redo record has stored counts once", () => {
+	it("rule E15: a purchase recovered from a redo record is not granted again", () => {
 		playPets((shop, other) => {
 			getStuck(shop, "purchase");
 			shop.server.crash();
@@ -50,7 +50,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a server that returns does not call the edits lost that its redo record has stored", () => {
+	it("rule E15: onLockLost reports changes as unsure if the redo record was recovered while the server was frozen", () => {
 		playPets((shop, other, world) => {
 			const told = new Array<string>();
 			shop.run(() => shop.of(BOB).onLockLost.connect(({ changes }) => told.push(tostring(changes))));
@@ -66,7 +66,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: one redo record has all late commits, also of two stores", () => {
+	it("rule E15: one redo record recovers two stuck commits in different DataStores, and a transfer between them", () => {
 		playPets((shop, other, world) => {
 			const banks = [shop, other].map(({ server }) =>
 				server.run(() => {
@@ -92,7 +92,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: five trades at once leave no gap for a crash", () => {
+	it("rule E15: a transfer made after five concurrent trades survives a crash before the last trade returns", () => {
 		playPets((shop, other, world) => {
 			const users = [10, 11, 12, 13, 14, 15, 16, 17];
 			for (const user of users) shop.join(user);
@@ -122,7 +122,7 @@ export = () => {
 		});
 	}
 
-	it("rule T1.5: a redo record that outgrows the primary log stays there as it last fitted", () => {
+	it("rule T1.5: if a redo record outgrows the MemoryStore log in a DataStore outage, its last logged state is recovered", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
@@ -134,7 +134,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: Baton warns if a late commit loses a participant before any generation had its redo record", () => {
+	it("rule E15: Baton warns with commit_slow if a stuck trade loses a lock before its redo record was ever logged", () => {
 		playPets((shop, other, world) => {
 			const outage = shop.outage({ service: "MemoryStore" });
 			shop.outage({ store: "CKTails" });
@@ -152,7 +152,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: the edits of a late commit wait for no other commit once theirs is over", () => {
+	it("rule E7: edits made during a slow commit survive a crash after it ends, although another commit is stuck", () => {
 		playPets((shop, other, world) => {
 			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
 			const outage = shop.outage({ key: keyOf(BOB) });
@@ -175,7 +175,7 @@ export = () => {
 		});
 	});
 
-	it("rule E16: a gift's receiver is not saved ahead of the redo record", () => {
+	it("rule E16: a transfer from a stuck trade's player survives a crash right after its receiver is saved", () => {
 		playPets((shop, other, world) => {
 			shop.outage({ key: keyOf(BOB) });
 			shop.begin("trade");
@@ -188,7 +188,7 @@ export = () => {
 		});
 	});
 
-	it("rule E16: a participant's release waits for the generation that replaces the redo record", () => {
+	it("rule E16: a crash right after a slow commit's participant is released loses none of the partner's edits", () => {
 		playPets((shop, other, world) => {
 			const { outage } = getStuck(shop, "transaction", { store: MARKER_STORE });
 			shop.leave(ANN);
@@ -201,7 +201,7 @@ export = () => {
 		});
 	});
 
-	it("rule E17: a partner's save of the outcome leaves the redo record while tails fail [long]", () => {
+	it("rule E17: a redo record stays valid if one player saves the transaction's result while log writes fail [long]", () => {
 		playPets((shop, other, world) => {
 			const { outage, commit } = getStuck(shop, "transaction", { store: MARKER_STORE });
 			shop.outage({ service: "MemoryStore" });
@@ -217,7 +217,7 @@ export = () => {
 		});
 	});
 
-	it("rule E17: so does that of a partner in TradeAsync [long]", () => {
+	it("rule E17: a redo record stays valid if one player saves a TradeAsync's result while log writes fail [long]", () => {
 		playPets((shop, other, world) => {
 			const enter = (host: PetShop) =>
 				host.run(() => {
@@ -250,7 +250,7 @@ export = () => {
 		});
 	});
 
-	it("rule E17: a redo record outlasts the writes that its commit sends later", () => {
+	it("rule E17: a redo record stays valid after its trade has made further writes to the records", () => {
 		playPets((shop, other, world) => {
 			const { outage } = getStuck(shop, "trade");
 			shop.fault({ ...JOURNALS, nth: 2, effect: "hang" });
@@ -262,7 +262,7 @@ export = () => {
 		});
 	});
 
-	it("rule E17: a redo record overwrites no answered save", () => {
+	it("rule E17: an outdated redo record does not overwrite a later successful save", () => {
 		playPets((shop, other) => {
 			const { outage, commit } = getStuck(shop, "purchase");
 			shop.outage({ service: "MemoryStore", store: "CKTails" });
@@ -276,7 +276,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: takers may race, and crash after any write [long]", () => {
+	it("rule E18: a redo record is recovered in full even if recovering servers race, or crash after any write [long]", () => {
 		for (const kind of REDONE) {
 			for (let nth = 1; nth <= 8; nth++) {
 				playPets((shop, other, world) => {
@@ -295,7 +295,7 @@ export = () => {
 	});
 
 	for (const where of [{ key: keyOf(ANN) }, { store: MARKER_STORE }]) {
-		it(`rule E18: if ${where.key ?? where.store} hangs, the others are in within ten minutes too`, () => {
+		it(`rule E18: a redo record's player loads within ten minutes even if requests for ${where.key ?? where.store} hang`, () => {
 			playPets((shop, other, world) => {
 				getStuck(shop, "trade");
 				shop.server.crash();
@@ -322,13 +322,13 @@ export = () => {
 	}
 
 	for (const hindrance of HINDRANCES) {
-		it(`rule E18: a redo record outlasts ${hindrance}`, () => {
+		it(`rule E18: a redo record is recovered despite ${hindrance}`, () => {
 			for (const seed of $range(1, 3))
 				simulate({ seed, profile: "near" }, (world) => playHinderedRedo(world, hindrance));
 		});
 	}
 
-	it("rule E18: one slow request of a redo record costs no kick", () => {
+	it("rule E18: one request of 11 s during the recovery of a redo record does not kick the joining player", () => {
 		for (const where of [{ store: MARKER_STORE }, JOURNALS, { key: keyOf(ANN) }]) {
 			playPets((shop, other) => {
 				getStuck(shop, "trade", { ...JOURNALS, nth: 2 });
@@ -340,7 +340,7 @@ export = () => {
 		}
 	});
 
-	it("rule E18: a redo record that has failed before outlasts a long outage of the whole store", () => {
+	it("rule E18: a redo record is still recovered if one key's failure turns into a ten-minute DataStore outage", () => {
 		for (const seconds of [700, 705, 710, 715]) {
 			playPets((shop, other, world) => {
 				getStuck(shop, "trade");
@@ -354,7 +354,7 @@ export = () => {
 		}
 	});
 
-	it("rule E18: a lockless fetch does not abort a redo record that waits", () => {
+	it("rule E18: a lockless fetch does not abort the unfinished recovery of a redo record", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -367,7 +367,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a participant gets into a place that lacks a driver of the redo record", () => {
+	it("rule E18: a place that lacks one of a redo record's drivers loads the player, and warns with edits_dropped", () => {
 		playPets((shop, lobby, world) => {
 			const bank = shop.another("Banks").attach().profile(shop.of(BOB).player!);
 			shop.outage();
@@ -382,7 +382,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: without MemoryStore, a drop-in waits until all locks of a will have expired", () => {
+	it("rule E18: during a MemoryStore outage, a drop-in recovers a redo record once all its locks have expired", () => {
 		playPets((shop, other, world) => {
 			const enter = (host: PetShop) =>
 				host.run(() => {
@@ -412,7 +412,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a redo record is not given up for an outage of the whole store", () => {
+	it("rule E18: a redo record is recovered although a 25 s DataStore outage interrupts the load", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -425,7 +425,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a redo record that the next server's check refuses is given up whole after ten minutes", () => {
+	it("rule E18: a redo record that fails the next server's check blocks loads for ten minutes, and is then discarded", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			for (const { server } of [shop, other]) server.crash();
@@ -438,7 +438,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a rejected redo record is stored by the next sweep of a server that accepts it", () => {
+	it("rule E18: a redo record that one server's check rejects is recovered in the background by another server", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -448,7 +448,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a sweep stores the redo record of players who never return [long]", () => {
+	it("rule E18: another server recovers a redo record within 30 minutes if its players never return [long]", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -459,7 +459,7 @@ export = () => {
 	});
 
 	for (const seconds of [0, 4]) {
-		it(`rule E18: an expired lock's load stores the redo record beside a young one, with writes ${seconds} s late`, () => {
+		it(`rule E18: a load recovers a redo record of which only one lock has expired, with requests delayed by ${seconds} s`, () => {
 			playPets((shop, other, world) => {
 				world.wait(350);
 				shop.pay(ANN);
@@ -481,7 +481,7 @@ export = () => {
 		});
 	}
 
-	it("rule E18: a load whose player has left waits for no proof", () => {
+	it("rule E18: a load stops polling a crashed holder's heartbeat once its player has left", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade", { store: STORE });
 			shop.server.crash();
@@ -501,7 +501,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a load warns of a redo record that it aborts, also if the tails are gone by then", () => {
+	it("rule E18: a load warns with edits_dropped if it aborts a half-recovered redo record whose log is gone", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -515,7 +515,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: the loads of one server share the work", () => {
+	it("rule E18: two loads on one server recover their common redo record only once", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade");
 			shop.server.crash();
@@ -526,7 +526,7 @@ export = () => {
 		});
 	});
 
-	it("rules E19 and E20: a holder that returns writes nothing under its redo record, and does not answer aborted", () => {
+	it("rules E19 and E20: a commit returns undecided and overwrites nothing after another server has recovered its redo record", () => {
 		for (const kind of ["trade", "transaction"] as const) {
 			playPets((shop, other, world) => {
 				const { outage, commit } = getStuck(shop, kind);
@@ -545,7 +545,7 @@ export = () => {
 		}
 	});
 
-	it("rule E19: a redo record takes no lock that says that its holder may live", () => {
+	it("rule E19: redo recovery leaves a partner's lock alone if the holder has marked it as having no heartbeat", () => {
 		playPets((shop, other) => {
 			const { outage } = getStuck(shop, "trade");
 			outage.remove();
@@ -557,7 +557,7 @@ export = () => {
 		});
 	});
 
-	it("rule E21: a closing server keeps the locks of its redo record, and warns", () => {
+	it("rule E21: a shutdown with a stuck trade keeps its players locked for recovery, and warns with commit_left_over", () => {
 		playPets((shop, other) => {
 			getStuck(shop, "trade", JOURNALS);
 			shop.desert();
@@ -567,7 +567,7 @@ export = () => {
 		});
 	});
 
-	it("rule E21: a trade gets its redo record also if Roblox has ended the server's requests before", () => {
+	it("rule E21: a trade gets a redo record even if Roblox already rejects requests because of a shutdown", () => {
 		playPets((shop, other) => {
 			getStuck(shop, "trade", { message: SHUT_DOWN });
 			shop.server.crash();
@@ -576,7 +576,7 @@ export = () => {
 	});
 
 	for (const kind of REDONE) {
-		it(`rule E21: the redo record of a ${kind} stays when Roblox ends the closing server's requests`, () => {
+		it(`rule E21: a ${kind}'s redo record survives if Roblox starts to reject requests during the shutdown`, () => {
 			playPets((shop, other, world) => {
 				const { outage } = getStuck(shop, kind);
 				shop.start(() => {
@@ -591,7 +591,7 @@ export = () => {
 		});
 	}
 
-	it("rule E22: a trade is whole from every stage of its journal, and the journal goes", () => {
+	it("rule E22: a trade stuck at any stage is recovered with its later edits, and its journal is deleted", () => {
 		const stages = [JOURNALS, { key: keyOf(BOB) }, { ...JOURNALS, nth: 2 }, { key: keyOf(BOB), nth: 2 }];
 		for (const stage of stages) {
 			for (const how of ENDS) {
@@ -607,7 +607,7 @@ export = () => {
 		}
 	});
 
-	it("a message that waits for a participant arrives once beside the redo record", () => {
+	it("messages sent to a stuck trade's player are applied exactly once after its redo record is recovered", () => {
 		playPets((shop, other) => {
 			other.run(() => other.tip.send(BOB, 100)).unwrap();
 			shop.world.waitUntil(() => shop.of(BOB).data.coins === 100, 10);
@@ -621,7 +621,7 @@ export = () => {
 	for (const release of RECENT_RELEASES) {
 		const readsRedoRecords = REDO_RELEASES.includes(release);
 
-		it(`rule E21: a server that closes with a stuck commit leaves all or none to ${release}`, () => {
+		it(`rule E21: after a shutdown with a stuck trade, version ${release} loads all of the trade or none of it`, () => {
 			for (const nth of [1, 2]) {
 				playPets(
 					(shop, other) => {
@@ -639,7 +639,7 @@ export = () => {
 			}
 		});
 
-		it(`${release} loads what a redo record has stored, and grants its purchase once`, () => {
+		it(`version ${release} loads consistent data after a crash with a redo record, and grants its purchase once`, () => {
 			for (const isStored of [true, false]) {
 				playPets(
 					(shop, other, world) => {

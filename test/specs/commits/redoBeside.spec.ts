@@ -14,7 +14,7 @@ import { ANN, BOB, CAT, DAN, GUILD, keyOf, Pets, PetShop, playPets } from "./pet
 import { ENDS, finish, getStuck, state, WHOLE } from "./stuckShop";
 
 export = () => {
-	it("rule E18: a check that throws on a server that has just started costs no redo record", () => {
+	it("rule E18: a redo record survives a server whose check throws, and another server recovers it", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop);
 			shop.server.crash();
@@ -30,7 +30,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a sweep, for which nobody waits, gives up no redo record for a key that fails [long]", () => {
+	it("rule E18: background recovery does not discard a redo record while one of its keys fails for 25 minutes [long]", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop);
 			shop.server.crash();
@@ -41,7 +41,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: nor for a lock that is not stale yet [long]", () => {
+	it("rule E18: background recovery does not discard a redo record while one of its locks has not expired [long]", () => {
 		playPets(
 			(shop, other, world) => {
 				world.wait(500);
@@ -56,7 +56,7 @@ export = () => {
 		);
 	});
 
-	it("rule E18: a redo record is not given up for an old version of a record", () => {
+	it("rule E18: a redo record is recovered even if UpdateAsync starts from outdated versions of its records", () => {
 		playPets(
 			(shop, other) => {
 				getStuck(shop);
@@ -67,7 +67,7 @@ export = () => {
 		);
 	});
 
-	it("rule E18: a drop-in with an overdue lock takes no other lock of its redo record before that has expired [long]", () => {
+	it("rule E18: a drop-in's load waits for the partner's lock to expire before recovering a redo record without heartbeats [long]", () => {
 		play(({ lobby, world, trade }) => {
 			const fault = { server: lobby.server, effect: "failBefore" } as const;
 			const silence = world.faults.add({ ...fault, service: "MemoryStore" });
@@ -86,7 +86,7 @@ export = () => {
 		});
 	});
 
-	it("rule T1.5: a redo record too large for the primary log stops the log for everybody, so no gift is split", () => {
+	it("rule T1.5: a redo record too large for MemoryStore stops the whole log in a DataStore outage, so no transfer is split", () => {
 		for (const effect of ["failBefore", "hang"] as const) {
 			for (const how of ENDS) {
 				playPets((shop, other, world) => {
@@ -103,7 +103,7 @@ export = () => {
 		}
 	});
 
-	it("rule T4a.6: a closing server hands over no player who is ahead of its log", () => {
+	it("rule T4a.6: a shutdown during an outage does not hand off half of a transfer that the log lacks", () => {
 		for (const isAsked of [false, true]) {
 			playPets((shop, other, world) => {
 				shop.outage();
@@ -122,7 +122,7 @@ export = () => {
 		}
 	});
 
-	it("rule E15: a redo record in the spill is stored", () => {
+	it("rule E15: a redo record too large for MemoryStore is recovered from the DataStore log", () => {
 		playPets((shop, other, world) => {
 			getStuck(shop, "trade", { key: keyOf(BOB) });
 			shop.start(() => shop.of(BOB).edit((data) => (data.plot = "x".rep(20_000))));
@@ -132,7 +132,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a second redo record of a server rests on the commit of the first", () => {
+	it("rule E15: a server's second redo record is recovered along with the result of its first stuck commit", () => {
 		playPets((shop, other) => {
 			const { outage, commit } = getStuck(shop);
 			outage.remove();
@@ -143,7 +143,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a migration that only the redo record has stored runs once", () => {
+	it("rule E15: a migration whose result is recovered from a redo record is not applied twice", () => {
 		const migrations = [
 			{ name: "bonus", migrate: (data: unknown) => ({ ...(data as Pets), coins: (data as Pets).coins + 10 }) },
 		];
@@ -157,7 +157,7 @@ export = () => {
 		);
 	});
 
-	it("rule E18: the redo record of large records keeps nobody out [long]", () => {
+	it("rule E18: a load recovers a redo record within 20 s for records of up to 1.2 MB [long]", () => {
 		for (const kilobytes of [700, 1200]) {
 			playPets(
 				(shop, other, world) => {
@@ -174,7 +174,7 @@ export = () => {
 		}
 	});
 
-	it("rule E18: a redo record brings no erased user back", () => {
+	it("rule E18: recovering a redo record does not recreate an erased player's record", () => {
 		playPets((shop, other) => {
 			getStuck(shop);
 			shop.server.crash();
@@ -184,7 +184,7 @@ export = () => {
 		});
 	});
 
-	it("rule E21: a driver that closes on a living server lets its players go once the store is back", () => {
+	it("rule E21: after driver.close during a stuck trade, its players load elsewhere within 30 s of the outage's end", () => {
 		playPets((shop, other, world) => {
 			const { outage } = getStuck(shop);
 			shop.run(() => shop.driver.close());
@@ -240,7 +240,7 @@ export = () => {
 		});
 	}
 
-	it("rule E15: a redo record has the guests of a purchase, also those of a drop-in", () => {
+	it("rule E15: a purchase's redo record includes the other profiles that it edited, even a drop-in's", () => {
 		playPets((shop, other, world) => {
 			const open = ({ server }: PetShop) =>
 				server.run(() =>
@@ -264,7 +264,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: an escrow request that only the redo record has stored counts once", () => {
+	it("rule E15: an escrow's open request that is recovered from a redo record is refunded exactly once", () => {
 		playPets((shop, other, world) => {
 			const [here, there] = [shop, other].map(({ server, driver }) =>
 				server.run(() => {
@@ -290,7 +290,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.17: a message that an edit on top has paid for waits for the redo record", () => {
+	it("rule 9.17: a send during a stuck trade waits until the redo record has the edit that paid for it", () => {
 		playPets((shop, other) => {
 			shop.outage({ key: keyOf(BOB) });
 			shop.begin("trade");
@@ -300,7 +300,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: over HTTP, a rejected redo record keeps nobody out for a DataStore outage", () => {
+	it("rule E18: on the Http backend, a redo record that fails the check does not block a load during a DataStore outage", () => {
 		const url = "https://data.example.com/v1";
 		simulate({ profile: "live" }, (world) => {
 			world.services.web.serve(url, new RecordServer().handle);
@@ -318,7 +318,7 @@ export = () => {
 		});
 	});
 
-	it("rule E18: a redo record is stored over HTTP", () => {
+	it("rule E18: a redo record is recovered on the Http backend", () => {
 		const url = "https://data.example.com/v1";
 		simulate({ profile: "live" }, (world) => {
 			world.services.web.serve(url, new RecordServer().handle);
@@ -332,7 +332,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: a weekly board gets what only a redo record has stored", () => {
+	it("rule E15: a score recovered from a redo record reaches the leaderboard of the week in which it was earned", () => {
 		const midnight = SUNDAY + 3600;
 		simulate({ startTime: midnight - 100, maxSeconds: math.huge }, (world) => {
 			const arena = new Arena(world, { weekly: true });
@@ -351,7 +351,7 @@ export = () => {
 		});
 	});
 
-	it("rule E15: the redo record of a TradeAsync is stored", () => {
+	it("rule E15: a stuck TradeAsync is recovered from its redo record after a crash", () => {
 		for (const where of [{}, { store: MARKER_STORE }]) {
 			for (const effect of ["failBefore", "loseAnswer"] as const) {
 				play(({ lobby, world, trade }) => {
@@ -366,7 +366,7 @@ export = () => {
 	});
 
 	for (const isStuck of [true, false]) {
-		it(`${isStuck ? "a redo record" : "a tail"} fits a list whose committed TradeAsync carries a field`, () => {
+		it(`${isStuck ? "a redo record" : "the log"} recovers array-shaped Data and its user ids after a TradeAsync has changed both`, () => {
 			play(({ lobby, world, ann, bob, trade }) => {
 				const list = ["axe", "bow", "cap", "dagger"].map((name) => name.rep(30));
 				ann.Data = list as never;

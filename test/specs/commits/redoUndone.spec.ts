@@ -7,7 +7,7 @@ import { ENDS, finish, getStuckUndoing, state, WHOLE } from "./stuckShop";
 export = () => {
 	for (const how of ENDS) {
 		for (const kind of ["guild", "send"] as const) {
-			it(`rule E15: a ${how} keeps the edits after an undone ${kind} transaction, and nothing of it`, () => {
+			it(`rule E15: a ${how} keeps the edits made after a rolled-back transaction (${kind}), and none of its changes`, () => {
 				playPets((shop, other, world) => {
 					shop.outage({ key: keyOf(BOB), effect: "loseAnswer" });
 					shop.begin(kind);
@@ -25,7 +25,7 @@ export = () => {
 			});
 		}
 
-		it(`rule E15: an undone trade and a stuck purchase share a redo record at a ${how}`, () => {
+		it(`rule E15: a ${how} keeps both a stuck purchase and the edits made after a rolled-back trade`, () => {
 			playPets((shop, other, world) => {
 				getStuckUndoing(shop, "failBefore");
 				const process = receipts(shop.driver, { 1: (data) => ({ ...data, pets: [...data.pets, "phoenix"] }) });
@@ -39,7 +39,7 @@ export = () => {
 		});
 
 		for (const user of [ANN, BOB]) {
-			it(`rule E21: a ${how} keeps the edits after an undone trade if only record ${user} still fails`, () => {
+			it(`rule E21: a ${how} keeps the edits made after a rolled-back trade if only player ${user}'s key still fails`, () => {
 				playPets((shop, other, world) => {
 					const { outages } = getStuckUndoing(shop, "loseAnswer");
 					shop.outage({ key: keyOf(user) });
@@ -51,7 +51,7 @@ export = () => {
 			});
 		}
 
-		it(`rule E15: a ${how} keeps a gift after an undone trade whose partner is erased`, () => {
+		it(`rule E15: a ${how} keeps a transfer made after a rolled-back trade whose partner is erased`, () => {
 			playPets((shop, other, world) => {
 				const { outages } = getStuckUndoing(shop, "failBefore");
 				other.run(() => other.driver.erase(BOB)).unwrap();
@@ -64,7 +64,7 @@ export = () => {
 		});
 	}
 
-	it("rule E15: an earlier release that meets the redo record of an undone trade stores nothing of that trade", () => {
+	it("rule E15: an older Baton version does not apply a rolled-back trade when it finds its redo record", () => {
 		for (const release of RECENT_RELEASES) {
 			playPets(
 				(shop, other) => {
@@ -77,7 +77,7 @@ export = () => {
 		}
 	});
 
-	it("rule E15: the edits after a trade has given up outlast a crash or a close, without that trade", () => {
+	it("rule E15: edits made after a trade has timed out survive a crash or a shutdown, and the trade does not", () => {
 		for (const how of ENDS) {
 			for (const effect of ["failBefore", "loseAnswer", "hang"] as const) {
 				playPets((shop, other) => {
@@ -92,7 +92,7 @@ export = () => {
 		}
 	});
 
-	it("rule E20: a trade answers aborted if its redo records had only the edits after it gave up", () => {
+	it("rule E20: a timed-out trade returns aborted if its redo record held only edits made after the rollback", () => {
 		playPets((shop, other) => {
 			const { outages, commit } = getStuckUndoing(shop, "failBefore");
 			for (const outage of outages) outage.remove();

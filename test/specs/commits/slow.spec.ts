@@ -2,7 +2,7 @@ import { BOB, CAT, KINDS, petOf, playPets } from "./petShop";
 
 export = () => {
 	for (const kind of KINDS) {
-		it(`rule E8: a ${kind} with edits on top finishes on a store that takes 12 s for every call`, () => {
+		it(`rule E8: a commit (${kind}) with later edits succeeds although every DataStore request takes 12 s`, () => {
 			playPets((shop, other) => {
 				const slow = shop.outage({ effect: "delay", seconds: 12 });
 				const commit = shop.begin(kind);

@@ -13,7 +13,7 @@ function takeLock(shop: PetShop, key: string): void {
 }
 
 export = () => {
-	it("rule E7: others wait 5 s for a slow commit, then Baton stores them, and warns if it has no redo record", () => {
+	it("rule E7: a slow commit without a redo record delays another player's save by at most 6.5 s, and Baton warns", () => {
 		const causes = new Array<string>();
 		const onMetric = (name: string, _: number, tags: Readonly<Record<string, string>>) => {
 			if (name === "tails.uncovered") causes.push(tags.cause);
@@ -40,7 +40,7 @@ export = () => {
 		);
 	});
 
-	it("rule E8: while a commit is stuck, new trades are busy and its players' saves get an answer", () => {
+	it("rule E8: while a commit is stuck, new trades return busy and its players' saves return an error", () => {
 		playPets((shop, _, world) => {
 			const dan = shop.join(DAN).profile;
 			const outage = shop.outage({ key: keyOf(BOB) });
@@ -64,7 +64,7 @@ export = () => {
 		});
 	});
 
-	it("rule E8: the locks of a stuck commit do not age", () => {
+	it("rule E8: the session locks of a stuck commit do not expire", () => {
 		playPets(
 			(shop, other, world) => {
 				const outage = shop.outage({ store: MARKER_STORE });
@@ -79,7 +79,7 @@ export = () => {
 		);
 	});
 
-	it("a session in a stuck commit ends once the renewal of its lock finds that gone", () => {
+	it("a session in a stuck commit ends with lock_lost when its lock renewal finds the lock gone", () => {
 		playPets(
 			(shop, _, world) => {
 				shop.outage({ store: MARKER_STORE });
@@ -94,7 +94,7 @@ export = () => {
 		);
 	});
 
-	it("a profile that is taken back settles the commit that was decided during its release", () => {
+	it("a reacquired profile saves the result of a transaction that committed during its release", () => {
 		playPets((shop, _, world) => {
 			const bob = shop.of(BOB);
 			const markers = shop.outage({ store: MARKER_STORE });
@@ -115,7 +115,7 @@ export = () => {
 	});
 
 	for (const kind of ["purchase", "transaction"] as const) {
-		it(`rule E8: a ${kind} that has answered undecided still takes edits, and a release waits for them`, () => {
+		it(`rule E8: edits made after a ${kind} has returned undecided are saved, even if the players leave in the outage`, () => {
 			playPets((shop, other, world) => {
 				const outage = shop.outage(kind === "purchase" ? {} : { store: MARKER_STORE });
 				expect(shop.answer(shop.begin(kind))).to.equal("undecided");
@@ -131,7 +131,7 @@ export = () => {
 		});
 	}
 
-	it("rule E9: a gift arrives once after a partner has left an undecided transaction", () => {
+	it("rule E9: a player can transfer an undecided transaction's item exactly once after the partner has left", () => {
 		for (const kind of ["transaction", "guild", "send"] as const) {
 			for (const where of [{ store: MARKER_STORE }, {}]) {
 				playPets((shop, other, world) => {
@@ -152,7 +152,7 @@ export = () => {
 		}
 	});
 
-	it("rule E9: an undecided transaction is decided within 10 s of the outage's end, also without edits on top", () => {
+	it("rule E9: an undecided transaction commits within 10 s of the outage's end, even without later edits", () => {
 		for (const seconds of [30, 45, 60]) {
 			playPets((shop, other, world) => {
 				const outage = shop.outage({ store: MARKER_STORE });
@@ -169,7 +169,7 @@ export = () => {
 		}
 	});
 
-	it("rule E10: if that partner's next load aborts it, the edits on top are dropped with a warning", () => {
+	it("rule E10: if a partner's load elsewhere aborts an undecided transaction, later edits are dropped with a warning", () => {
 		playPets((shop, other, world) => {
 			const outage = shop.outage({ store: MARKER_STORE });
 			expect(shop.answer(shop.begin("transaction"))).to.equal("undecided");
@@ -186,7 +186,7 @@ export = () => {
 		});
 	});
 
-	it("rule E8: a trade's side that has given up tries again if edits come while the other still tries", () => {
+	it("rule E8: a trade resumes one player's abandoned write if that player is edited while the other's write is pending", () => {
 		playPets((shop, other, world) => {
 			const outages = [
 				shop.outage({ key: keyOf(BOB), nth: 2 }),
@@ -202,7 +202,7 @@ export = () => {
 		});
 	});
 
-	it("rule E9: without edits on top an abort is undone at once, and edits go on from there", () => {
+	it("rule E9: a failing trade without later edits is rolled back before it returns, and edits after that are kept", () => {
 		playPets((shop, other, world) => {
 			const outage = shop.outage({ store: STORE, nth: 2 });
 			const commit = shop.begin("trade");
@@ -237,7 +237,7 @@ export = () => {
 		});
 	}
 
-	it("a commit names a lost lock as its cause, also if a save has found that out first", () => {
+	it("an aborted transaction has lock_lost as its cause, even if a save detected the loss first", () => {
 		playPets((shop) => {
 			const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
 			takeLock(shop, keyOf(ANN));
@@ -254,7 +254,7 @@ export = () => {
 		});
 	});
 
-	it("a shared commit names its lost lease as the cause, and not a step that gave up after it", () => {
+	it("a transaction that loses a lockless key's lock aborts with tx_lock_lost, even if another write fails later", () => {
 		playPets((shop) => {
 			const [bob, guild] = [shop.of(BOB), shop.guild()];
 			shop.outage({ key: keyOf(BOB) });
@@ -269,7 +269,7 @@ export = () => {
 		});
 	});
 
-	it("a marker is removed although the last read of a participant queues for 11 s", () => {
+	it("a finished transaction's marker is deleted even if reading a participant's record takes 11 s", () => {
 		playPets((shop, _, world) => {
 			const key = keyOf(ANN);
 			const outage = shop.outage({ key, op: "UpdateAsync", nth: 2 });
@@ -287,7 +287,7 @@ export = () => {
 		});
 	});
 
-	it("rule 3.3: a proof lapses while a stuck trade is recovered, if its holder beats again", () => {
+	it("rule 3.3: a load that is recovering a stuck trade does not take the lock if the holder's heartbeat resumes", () => {
 		playPets((shop, other, world) => {
 			const key = keyOf(ANN);
 			shop.outage({ keyPrefix: "CKTxn_", nth: 2 });

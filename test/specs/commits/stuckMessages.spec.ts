@@ -7,7 +7,7 @@ import { same } from "../assertions";
 export = () => {
 	for (const side of SIDES) {
 		for (const ending of ["crash", "shutdown"] as const) {
-			it(`a stuck trade of ${side}, gifts across two APIs and their mail are of one instant after a ${ending}`, () => {
+			it(`a stuck trade of ${side}, and later transfers and messages of a driver and a drop-in, recover consistently after a ${ending}`, () => {
 				for (const seconds of [2, 6.5, 60]) {
 					const library = seconds === 60 ? "ProfileService" : "ProfileStore";
 					const findings = new Findings(new World({ seed: 1, profile: "live", maxSeconds: 3000 }));

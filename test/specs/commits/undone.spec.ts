@@ -73,7 +73,7 @@ export = () => {
 			const buyer = kind === "TradeAsync" ? "b" : "2";
 			for (const isOld of [false, true]) {
 				const whose = `${kind}, ${isOld ? "a drop-in's" : "a driver's"} profile`;
-				it(`is undone with a function that is refused or throws: ${whose}`, () =>
+				it(`is undone if the commit is cancelled or its function throws: ${whose}`, () =>
 					playPets((shop, other, world) => {
 						const { store, rob, pets, name } = victimOf(shop, isOld);
 						const commit = commitOf(shop, kind, store);
@@ -97,7 +97,7 @@ export = () => {
 						same(dragons(other), name, "the owners");
 					}));
 
-				it(`goes with the commit if the function ends that session: ${whose}`, () => {
+				it(`is stored only with the commit, even if the function ends that profile's session: ${whose}`, () => {
 					for (const way of isOld ? [0] : [0, 1])
 						for (const fate of ["cancelled", "committed", "crash"])
 							playPets((shop, other, world) => {
@@ -175,7 +175,7 @@ export = () => {
 					}));
 			}
 
-			it(`stops the commit if an ended profile only shares another table with an open one: ${kind}`, () =>
+			it(`stops the commit if the profile has ended, unless the edited table is shared with an active one: ${kind}`, () =>
 				playPets((shop) => {
 					const store = storeOf(shop);
 					const commit = commitOf(shop, kind, store);
@@ -197,7 +197,7 @@ export = () => {
 					);
 				}));
 
-			it(`of a lockless profile counts only if the commit does: ${kind}`, () =>
+			it(`is kept only if the commit succeeds, when that profile is lockless: ${kind}`, () =>
 				playPets((shop) => {
 					const [commit, guild] = [commitOf(shop, kind), shop.guild()];
 					shop.run(() => guild.fetch());
@@ -212,7 +212,7 @@ export = () => {
 				}));
 		}
 
-		it("is named if a drop-in's listener undoes it in a purchase", () =>
+		it("causes a warning if it is part of a purchase and a drop-in's OnSave listener overwrites it", () =>
 			playPets((shop) => {
 				const store = storeOf(shop);
 				const [buy, old] = [commitOf(shop, "purchase", store), shop.run(() => store.StartSessionAsync("a"))];
@@ -235,7 +235,7 @@ export = () => {
 			}));
 
 		for (const kind of ["purchase", "trade", "transaction"] as const) {
-			it(`of a lockless profile counts once if an outage leaves the commit open, and its player leaves: ${kind}`, () => {
+			it(`follows the commit's outcome if that profile is lockless and the player leaves during an outage: ${kind}`, () => {
 				const decisions = kind === "trade" ? [{ keyPrefix: "CKTxn_", nth: 2 }] : [];
 				for (const where of [{ key: keyOf(BOB) }, { store: MARKER_STORE }, ...decisions]) {
 					for (const effect of ["failBefore", "loseAnswer"] as const) {
@@ -259,7 +259,7 @@ export = () => {
 			});
 		}
 
-		it("has a purchase wait for a profile in another commit, and a transaction answer busy", () =>
+		it("makes a purchase wait, and a transaction return busy, if that profile is in another commit", () =>
 			playPets((shop) => {
 				const ann = shop.of(ANN);
 				const store = storeOf(shop);
@@ -272,7 +272,7 @@ export = () => {
 				same((shop.run(() => shop.driver.peek(ANN)).unwrap() as Pets).coins, 11, "coins");
 			}));
 
-		it("has a purchase wait for that profile's write quota", () =>
+		it("makes a purchase wait for that profile's write quota", () =>
 			playPets((shop) => {
 				const [buy, ann] = [commitOf(shop, "purchase"), shortOfQuota(shop)];
 				same(
@@ -299,7 +299,7 @@ export = () => {
 				}));
 		}
 
-		it("fails only its own member of a shared commit for lack of write quota", () =>
+		it("aborts only its own transaction of a batch on one lockless key if that profile lacks write quota", () =>
 			playPets((shop) => {
 				const [guild, ann] = [shop.guild(), shortOfQuota(shop)];
 				const members = [shop.of(BOB), ann, shop.of(CAT)].map((paid) =>
@@ -315,7 +315,7 @@ export = () => {
 				same(members.map((each) => shop.answer(each)).join(), "committed, aborted, committed", "answers");
 			}));
 
-		it("counts for each member of a shared commit that commits", () =>
+		it("is kept for exactly those transactions of a batch on one lockless key that commit", () =>
 			playPets((shop) => {
 				const [ann, guild] = [shop.of(ANN), shop.guild()];
 				const members = [1, 10, 100].map((coins) =>
@@ -334,7 +334,7 @@ export = () => {
 				shop.run(() => ann.increment("coins", 1)).unwrap();
 			}));
 
-		it("of a driver with other markers is made at once, and undone with the function", () =>
+		it("is undone by a cancel and kept by a commit if that profile uses a different backend", () =>
 			playPets((shop) => {
 				const options = { name: "Match", defaults: { coins: 0 }, platform: shop.server.platform };
 				const match = shop
@@ -347,9 +347,9 @@ export = () => {
 			}));
 	});
 
-	describe("rule E25: a call that would outlast an undo", () => {
+	describe("rule E25: a call that cannot be undone, such as save or send", () => {
 		for (const kind of [...KINDS, "edit", "escrow"] as const) {
-			it(`throws before it writes, and names the cure: inside ${kind}`, () =>
+			it(`throws inside the ${kind} function before it writes, and says what to do instead`, () =>
 				playPets((shop, _, world) => {
 					const { driver } = shop;
 					const [ann, guild, store] = [shop.of(ANN), shop.guild(), storeOf(shop)];
@@ -405,7 +405,7 @@ export = () => {
 		}
 
 		for (const kind of KINDS) {
-			it(`in a thread that the function has spawned, runs after it unless it is undone: ${kind}`, () =>
+			it(`in a thread spawned by the ${kind} function runs if that commits, and throws if it is cancelled`, () =>
 				playPets((shop, _, world) => {
 					const commit = commitOf(shop, kind);
 					const problems = new Array<defined>();

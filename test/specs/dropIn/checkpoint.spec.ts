@@ -49,7 +49,7 @@ function disturb(data: Table, random: SeededRandom): void {
 }
 
 export = () => {
-	it("rule E24: a checkpoint finds and undoes exactly the later changes, however old its snapshot is", () => {
+	it("rule E24: a Checkpoint of Data detects and undoes exactly the later changes, even if the last scan is outdated", () => {
 		const start = () => ({ a: [{ a: 1, b: 2 }, { a: 1 }], b: { a: { "7": 1 }, b: [1, 2], "7": {} }, c: 1 });
 		for (const seed of $range(1, 1000)) {
 			const random = new SeededRandom(seed);
@@ -68,7 +68,7 @@ export = () => {
 		}
 	});
 
-	describe("rule E24: an item of an unlisted profile", () => {
+	describe("rule E24: an item in a profile that was not passed to TradeAsync", () => {
 		it("is stored with the trade that changes it", () =>
 			play(({ lobby, world, ann, bob }) => {
 				lobby.server.run(() =>
@@ -82,7 +82,7 @@ export = () => {
 				same(`${fresh.start("a").Data.pets[0].level} ${fresh.start("b").Data.coins}`, "8 0", "stored");
 			}));
 
-		it("keeps what another profile's OnSave listener did to it during the scan of a cancelled trade", () =>
+		it("keeps a change that an OnSave listener made just before a cancelled trade's function", () =>
 			play(({ lobby, ann, bob }) => {
 				const [pet] = ann.Data.pets;
 				lobby.library.SetConstant("ON_SAVE_BEFORE_SCAN", 1);
@@ -98,7 +98,7 @@ export = () => {
 				});
 			}));
 
-		it("gets back the contents of a buffer and a table inside frozen tables", () =>
+		it("is rolled back by a cancel, including buffers and tables nested in frozen tables", () =>
 			play(({ lobby, ann, bob }) => {
 				const [bytes, inner] = [buffer.create(1), { level: 1 }];
 				ann.Data.odd = [[{ bytes }], [{ held: table.freeze({ bytes }) }], [{ held: table.freeze({ inner }) }]];

@@ -30,7 +30,7 @@ const isLimited = (share: number) => must(share > 0.05 && share <= 0.2, `a share
 
 export = () => {
 	for (const call of ["trade", "transaction"]) {
-		it(`a driver's cancelled ${call} is limited too, since it scans the drop-in profiles`, () =>
+		it(`spamming a driver's cancelled ${call}, which scans drop-in profiles, uses at most 20% of server time`, () =>
 			play(0.1, (trades, _, world) => {
 				const lobby = new Game(world, { on: trades.server, driver: { platform: trades.platform } });
 				const [a, b] = [lobby.load("A"), lobby.load("B")];
@@ -45,7 +45,7 @@ export = () => {
 			}));
 	}
 
-	describe("a player who spams TradeAsync takes at most a fifth of the time", () => {
+	describe("a player who spams TradeAsync uses at most 20% of server time", () => {
 		for (const partners of [0, 1, 2, 5]) {
 			it(`with ${partners} partners, and only one call waits`, () =>
 				play(0.1, (trades) => {
@@ -64,14 +64,14 @@ export = () => {
 				isLimited(trades.spam(10, 1, spoil));
 			}));
 
-		it("if the calls gather behind an OnSave listener", () =>
+		it("if the calls queue up behind an OnSave listener that yields", () =>
 			play(0.1, (trades) => {
 				trades.profiles[0].OnSave.Connect(() => trades.server.task.wait(1));
 				isLimited(trades.spam(10, 1));
 			}));
 	});
 
-	it("does not delay the other trades of a spammer's partner, even after a cancel", () =>
+	it("the TradeAsync cooldown does not delay the other trades of a spammer's partner, even after a cancel", () =>
 		play(0.1, (trades, trade) => {
 			trades.spam(5, 1);
 			same(trade([1, 2]), "cancelled at once", "the first trade");
@@ -80,7 +80,7 @@ export = () => {
 		}));
 
 	for (const spammers of [2, 4]) {
-		it(`does not delay the trades of a player to whom ${spammers} others keep sending cancelled gifts`, () =>
+		it(`the TradeAsync cooldown does not delay a player to whom ${spammers} others keep sending cancelled gifts`, () =>
 			play(0.05, (trades, trade, world) => {
 				const { server, store, profiles } = trades;
 				const began = world.now();
@@ -103,7 +103,7 @@ export = () => {
 			}));
 	}
 
-	it("forgets a partner's cancels after a minute", () =>
+	it("the TradeAsync cooldown ignores a partner's cancelled trades after a minute", () =>
 		play(0.1, (trades, trade, world) => {
 			for (const _ of $range(1, 10)) trade([1, 2]);
 			world.wait(65);
@@ -116,18 +116,18 @@ export = () => {
 		[50, 0.001],
 		[3, 0.5],
 	]) {
-		it(`does not delay ${calls} cancels of ${tradeSeconds} s each`, () =>
+		it(`the TradeAsync cooldown does not delay ${calls} cancelled trades of ${tradeSeconds} s each`, () =>
 			play(tradeSeconds, (_trades, trade) => {
 				for (const call of $range(1, calls)) same(trade([0, 1]), "cancelled at once", `call ${call}`);
 			}));
 	}
 
-	it("does not charge for stored trades", () =>
+	it("committed trades do not count toward the TradeAsync cooldown", () =>
 		play(0.5, (_trades, trade) => {
 			for (const call of $range(1, 5)) same(trade([0, 1], true), "stored at once", `call ${call}`);
 		}));
 
-	it("lets a call wait once the game has cancelled the thread of the waiting one", () =>
+	it("TradeAsync returns busy while another call waits out the cooldown, until that call's thread is cancelled", () =>
 		play(0.1, ({ server, store, profiles }, trade) => {
 			for (const _ of $range(1, 3)) trade([0, 1]);
 			const thread = server.run(() =>
@@ -138,7 +138,7 @@ export = () => {
 			same(trade([0, 1], true), "stored later", "the third");
 		}));
 
-	it("does not run the function if a session has ended during the wait", () =>
+	it("TradeAsync returns ended without running its function if a session ends during the cooldown", () =>
 		play(0.1, ({ server, profiles }, trade) => {
 			for (const _ of $range(1, 3)) trade([0, 1]);
 			server.run(() => server.task.delay(0.2, () => profiles[1].EndSession()));

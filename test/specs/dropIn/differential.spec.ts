@@ -71,7 +71,7 @@ function play(
 export = () => {
 	for (const library of LIBRARIES) {
 		for (const seed of $range(1, library.seeds)) {
-			it(`gives the answers, signals and records of ${library.original} in program ${seed} [long]`, () => {
+			it(`the drop-in matches the results, signals and records of ${library.original} in random program ${seed} [long]`, () => {
 				const wanted = play(
 					library,
 					seed,

@@ -46,7 +46,7 @@ export = () => {
 			same(canonical(lobby.start().Data), canonical(template()), "the data");
 		}));
 
-	it("a session that loses its lock warns of changes that no scan has seen, and only of those", () => {
+	it("a session that loses its lock warns with session_lost only if Data has changed, even without a scan", () => {
 		for (const coins of [7, 0]) {
 			play((lobby, world) => {
 				lobby.server.run(() => lobby.library.SetConstant("SCAN_BETWEEN_SAVES", 0));
@@ -83,7 +83,7 @@ export = () => {
 				same(world.trace.calls.filter(({ key, at }) => key === "a" && at > since).size(), 1, "calls");
 			}));
 
-		it("a receipt behind another save takes 20 s longer than its one write on the original", () =>
+		it("a Save queued behind another save finishes within 36 s", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				world.faults.add(slow);
@@ -96,7 +96,7 @@ export = () => {
 			}));
 	});
 
-	it("a receipt on top of a trade gets no signal from the write of that trade", () =>
+	it("a Save during a trade fires OnAfterSave only once its own change is stored, not for the trade's write", () =>
 		simulate({ profile: "fast" }, (world) => {
 			const lobby = new Lobby(world);
 			const [ann, bob] = [lobby.start("a"), lobby.start("b")];
@@ -115,7 +115,7 @@ export = () => {
 			same((lobby.stored().Data as Data).coins, 7, "stored coins");
 		}));
 
-	describe("a message counts once", () => {
+	describe("a MessageAsync message is applied exactly once", () => {
 		it("if its write is slow", () =>
 			play((lobby, world) => {
 				world.faults.add({ service: "DataStore", key: "a", effect: "delay", seconds: 40, count: 1 });
@@ -124,7 +124,7 @@ export = () => {
 				same(takeGifts(lobby, lobby.start()).Data.coins, 5, "coins");
 			}));
 
-		it("if a rejoin in an outage processes another", () =>
+		it("if the player rejoins during an outage and processes a second message", () =>
 			play((lobby) => {
 				send(lobby, 1);
 				send(lobby, 10);
@@ -133,7 +133,7 @@ export = () => {
 				same(lobby.save(back).coins, 11, "coins");
 			}));
 
-		it("if the data with its effect are too large [long]", () =>
+		it("if Data gains an oversized string after the handler has run [long]", () =>
 			play((lobby, world) => {
 				send(lobby, 5);
 				takeGifts(lobby, lobby.start()).Data.odd = "x".rep(4_200_000);
@@ -141,7 +141,7 @@ export = () => {
 				same(takeGifts(other, other.start()).Data.coins, 5, "coins");
 			}));
 
-		it("if the data with its effect cannot be saved at all [long]", () =>
+		it("if Data becomes too large to save at all after the handler has run [long]", () =>
 			play((lobby, world) => {
 				send(lobby, 5);
 				takeGifts(lobby, lobby.start()).Data.odd = table.create(12_000, "\x01".rep(60));
@@ -150,7 +150,7 @@ export = () => {
 			}));
 	});
 
-	it("tells an ended profile of its save, also after a rejoin", () =>
+	it("an ended profile fires OnAfterSave once, even if the player rejoins during an outage", () =>
 		play((lobby, world) => {
 			const profile = lobby.start();
 			const saved = new Array<number>();
@@ -178,7 +178,7 @@ export = () => {
 	}
 
 	for (const ending of ["shutdown", "crash"] as const) {
-		it(`leaves a driver what follows a gap, and no markers, after a ${ending}`, () =>
+		it(`a shareWith driver loads and saves a drop-in's array with a hole unchanged after a ${ending}`, () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				profile.AddUserId(1);
@@ -204,7 +204,7 @@ export = () => {
 			}));
 	}
 
-	it("saves soon after the server has stalled in a scan", () =>
+	it("the next scan runs within 11 s after the server stalls for 2 s during a scan", () =>
 		simulate({}, (world) => {
 			const server = world.startServer();
 			let stalled = 0;

@@ -80,7 +80,7 @@ function noise(bytes: number): buffer {
 }
 
 export = () => {
-	it("rule S34: a small gain that fits is saved, however little room is left", () => {
+	it("rule S34: a string that grows slightly is saved in a nearly full record while an oversized one is left out", () => {
 		const sign = "s".rep(ROOM - 5000);
 		play({ sign, plot: PLOT_A }, ({ data, expectStored }) => {
 			data.sign = HUGE;
@@ -89,8 +89,8 @@ export = () => {
 		});
 	});
 
-	describe("rule S34: oversized data", () => {
-		it("keeps the last good value of the string that has grown, names it, and saves it once it fits", () =>
+	describe("rule S34: a scan of Data that exceeds the size limit", () => {
+		it("keeps the previous value of an oversized string, reports its path, and saves it once it fits", () =>
 			play({ coins: 0, sign: "hello" }, ({ data, expectStored, reports }) => {
 				data.sign = HUGE;
 				for (const coins of [1, 2]) {
@@ -102,7 +102,7 @@ export = () => {
 				expectStored(data);
 			}));
 
-		it("saves a withheld value once something else has shrunk", () =>
+		it("saves a value that it had left out once another value has shrunk", () =>
 			play({ plot: HUGE.sub(1, 120_000) }, ({ data, expectStored }) => {
 				data.sign = "s".rep(120_000);
 				expectStored({ plot: data.plot });
@@ -110,21 +110,21 @@ export = () => {
 				expectStored(data);
 			}));
 
-		it("withholds by the bytes of JSON gained, not by size", () =>
+		it("leaves out the change that added the most JSON bytes, not the largest value", () =>
 			play({ plot: "p".rep(100_000), sign: "" }, ({ data, expectStored }) => {
 				data.plot = "p".rep(120_000);
 				data.sign = "\x01".rep(15_000);
 				expectStored({ plot: data.plot, sign: "" });
 			}));
 
-		it("withholds a buffer, and keeps its last bytes", () =>
+		it("keeps the previous contents of an oversized buffer, and saves the other changes", () =>
 			play({ plot: noise(100) }, ({ data, expectStored }) => {
 				data.plot = noise(ROOM);
 				data.coins = 1;
 				expectStored({ coins: 1, plot: noise(100) });
 			}));
 
-		it("leaves out a new field, element or key", () =>
+		it("leaves out an oversized new field, array element or key", () =>
 			play({ list: ["sword"], named: new Map([["Rex", 1]]) }, ({ data, expectStored, reports }) => {
 				data.pet = { kind: "cat", name: HUGE };
 				// The sword is given away, so it must not come back in its old place.
@@ -134,7 +134,7 @@ export = () => {
 				must(reports.has('Data.named["…"]'), "the key is not quoted");
 			}));
 
-		it("follows an item with a withheld name as it moves", () => {
+		it("keeps the previous name of an item whose new name is oversized, even when the item moves", () => {
 			const pets = ["Rex", "Tom", "Pip"].map((name) => ({ kind: name.lower(), name }));
 			play({ pets, pet: { kind: "owl", name: "Hoot" } }, ({ data, expectStored }) => {
 				data.pets![2].name = HUGE;
@@ -147,7 +147,7 @@ export = () => {
 			});
 		});
 
-		it("brings back no element that is removed in front of a withheld one", () =>
+		it("does not restore an array element that was removed in front of an oversized one", () =>
 			play({ list: [PLOT_A, PLOT_B] }, ({ data, expectStored }) => {
 				data.list![1] = HUGE;
 				expectStored({ list: [PLOT_A, PLOT_B] });
@@ -158,7 +158,7 @@ export = () => {
 				expectStored({ list: [false] });
 			}));
 
-		it("stores no value twice that has moved away from the grown one's place", () =>
+		it("does not duplicate a value that moved to another field and was replaced by an oversized one", () =>
 			play({ sign: PLOT_A }, ({ data, expectStored }) => {
 				[data.plot, data.sign] = [data.sign, HUGE];
 				expectStored({ plot: PLOT_A });
@@ -173,7 +173,7 @@ export = () => {
 				expectStored({ list: [], plot: data.plot });
 			}));
 
-		it("leaves room for play after many mid-sized strings", () =>
+		it("leaves out enough of 2,100 mid-sized strings that later additions are still saved", () =>
 			play({ named: new Map(), list: [] }, ({ data, mirror }) => {
 				for (const index of $range(1, 2100)) data.named!.set(`sign${index}`, `${index}`.rep(100).sub(1, 100));
 				const snapshot = mirror.scan(data);
@@ -191,7 +191,7 @@ export = () => {
 				same([...reports].join(), "Data", "reports");
 			}));
 
-		it("works beside values that are escaped or cannot be stored", () =>
+		it("leaves out an oversized string in a table that also contains NaN and a function", () =>
 			play({ named: new Map([["f", 1]]) }, ({ data, expectStored }) => {
 				const odd = (f: unknown) =>
 					new Map<string, unknown>([
@@ -205,7 +205,7 @@ export = () => {
 				expectStored({ named: odd(1) });
 			}));
 
-		it("does not encode a withheld value again", () =>
+		it("does not encode an oversized value again on the next scan", () =>
 			play({ coins: 0, plot: "p".rep(100_000) }, ({ data, mirror, work }) => {
 				data.sign = "s".rep(150_000);
 				mirror.scan(data);
@@ -216,7 +216,7 @@ export = () => {
 			}));
 	});
 
-	it("measures JSON as it is encoded", () =>
+	it("JsonSizes returns exactly the length of JSONEncode's output", () =>
 		simulate({}, (world) => {
 			const { http } = world.startServer().platform;
 			const long = '"é\n\x02/'.rep(20);

@@ -109,7 +109,7 @@ const TRANSFERS: Record<string, (ann: Data, bob: Data) => unknown> = {
 
 export = () => {
 	describe("rule S33: a scan that spans frames", () => {
-		it("has both halves of a transfer that is made during it", () =>
+		it("includes both halves of a transfer that is made during the scan", () =>
 			play(({ ann, bob, scan }) => {
 				for (const [, transfer] of pairs(TRANSFERS)) {
 					ann.Data = template();
@@ -119,7 +119,7 @@ export = () => {
 				}
 			}));
 
-		it("leaves a field inside an item of a large table to the next scan, and warns of that", () =>
+		it("leaves a late change inside an item of a large table to the next scan, and warns with slow_scan", () =>
 			play(({ ann, scan, warnings }) => {
 				scan(() => [ann.Data.chest[5].count++, ann.Data.chest.pop()]);
 				same(`${committed(ann).chest[5].count} of ${committed(ann).chest.size()}`, "1 of 39", "skimmed");
@@ -128,19 +128,19 @@ export = () => {
 				expectText(warnings.join(), "slow_scan", "a field inside an item");
 			}));
 
-		it("has a purchase's goods inside an item, if it has the id and the game calls Save", () =>
+		it("includes a purchase's id and its deeply nested goods together if the game calls Save", () =>
 			play(({ ann, scan }) => {
 				scan(() => [ann.Data.bag.push({ count: 1, odd: "purchase" }), ann.Data.chest[5].count++, ann.Save()]);
 				expectCurrent(ann);
 			}));
 
-		it("has a purchase's goods inside an item, if the id is outside Data", () =>
+		it("includes a purchase's deeply nested goods if its id is written to RobloxMetaData", () =>
 			play(({ ann, scan }) => {
 				scan(() => [rawset(ann.RobloxMetaData, "purchase", 1), ann.Data.chest[5].count++]);
 				expectCurrent(ann);
 			}));
 
-		it("has a message's goods inside an item, if the message is marked as processed", () =>
+		it("includes a message's deeply nested goods if the message is marked as processed", () =>
 			play(({ ann, store, scan, pause }) => {
 				let markProcessed: (() => void) | undefined;
 				ann.MessageHandler((_, processed) => (markProcessed = processed));
@@ -150,7 +150,7 @@ export = () => {
 				expectCurrent(ann);
 			}));
 
-		it("has a gift's goods if the id is in another profile, and the game saves both", () =>
+		it("includes a gift's nested goods and its purchase id in another profile if the game saves both", () =>
 			play(({ ann, bob, scan }) => {
 				scan(() => [
 					bob.Data.bag.push({ count: 1, odd: "purchase" }),
@@ -161,7 +161,7 @@ export = () => {
 				expectCurrent(ann, bob);
 			}));
 
-		it("includes a player who joins during it", () =>
+		it("includes a transfer to a player who joins during the scan", () =>
 			play(({ ann, store, scan }) => {
 				let cat: Profile | undefined;
 				scan(() => {
@@ -172,13 +172,13 @@ export = () => {
 				expectCurrent(ann, cat);
 			}, 30));
 
-		it("includes a transfer right after a session's end", () =>
+		it("includes a transfer made right after EndSession", () =>
 			play(({ ann, bob, scan }) => {
 				scan(() => [ann.EndSession(), pay(ann, bob)]);
 				expectCurrent(ann, bob);
 			}));
 
-		it("does not store the tables that the game clears after their last read", () =>
+		it("keeps the contents of an ended profile's table that the game clears after it was read", () =>
 			play(({ ann, scanner }) => {
 				ann.EndSession();
 				scanner.add({
@@ -192,7 +192,7 @@ export = () => {
 				same(committed(ann).bag.size(), 20, "stacks");
 			}));
 
-		it("fires OnSave for its last look, with ON_SAVE_BEFORE_SCAN", () =>
+		it("fires OnSave again before its final recheck if ON_SAVE_BEFORE_SCAN is set", () =>
 			play(({ ann, bob, library, scan }) => {
 				let coins = 10;
 				library.SetConstant("ON_SAVE_BEFORE_SCAN", 1);
@@ -201,20 +201,20 @@ export = () => {
 				same(`${committed(ann).coins} ${committed(bob).coins}`, "9 11", "coins");
 			}));
 
-		it("still leaves out a profile that is scanned only for saves", () =>
+		it("skips a profile with an OnSave listener, which is scanned only for saves", () =>
 			play(({ ann, scan }) => {
 				ann.OnSave.Connect(() => {});
 				scan(() => ann.Data.coins++);
 				same(committed(ann).coins, 10, "coins");
 			}));
 
-		it("takes its last look if a log write finishes it early", () =>
+		it("includes both halves of a transfer even if a log write makes it finish early", () =>
 			play(({ ann, bob, scanner, scan }) => {
 				scan(() => [pay(ann, bob), scanner.onCollect()]);
 				expectCurrent(ann, bob);
 			}));
 
-		it("ends before a trade during it, and brings back nothing from before that", () =>
+		it("does not overwrite the result of a TradeAsync that runs during the scan", () =>
 			play(({ ann, bob, store, scanner, scan, pause }) => {
 				let answer: boolean | undefined;
 				scan(() => {
@@ -231,7 +231,7 @@ export = () => {
 				expectCurrent(ann, bob);
 			}));
 
-		it("goes on after a last look that throws", () =>
+		it("warns and still covers the other profiles if the final recheck of one throws", () =>
 			play(({ ann, bob, store, scanner, scan, warnings }) => {
 				scanner.add({
 					scan(_pass, look) {
@@ -245,7 +245,7 @@ export = () => {
 				expectText(warnings.join(), "background_error", "broken");
 			}));
 
-		it("splits no currency, item or stack in a crash [long]", () => {
+		it("never lets a crash split a transfer of currency, an item or a stack [long]", () => {
 			const plan = { players: 12, stores: ["pets"], isOrdinary: false, frameBudget: 0.0006 } as const;
 			const { tornCrashes, lookScans, lostSeconds } = measureScans({ ...plan, seed: 1, crashes: 3 });
 			same(tornCrashes.currency + tornCrashes.item + tornCrashes.stack, 0, "splits");
@@ -254,7 +254,7 @@ export = () => {
 		});
 	});
 
-	describe("rule S33: a last look", () => {
+	describe("rule S33: the final recheck of a scan that spans frames", () => {
 		function mirrorOf(): [Mirror, Data] {
 			const validator = new Validator();
 			const validate = (data: object, before: object) => validator.validate(data, "data", before).ok;
@@ -262,7 +262,7 @@ export = () => {
 			return [mirror, mirror.open() as Data];
 		}
 
-		it("skims only the largest tables that do not fit its share", () => {
+		it("checks only the largest tables shallowly, as many as its time budget requires", () => {
 			const sizes = [2000, 40, 200, 2100, 50];
 			same(
 				[0, 0.03, 0.1, 0.6, 1].map((share) => leastSkimmed(sizes, share)).join(),
@@ -271,7 +271,7 @@ export = () => {
 			);
 		});
 
-		it("reads a profile in full that has got a newer snapshot since its first read", () => {
+		it("reads a profile in full if another scan has read it in the meantime", () => {
 			const [mirror, live] = mirrorOf();
 			const look = new LastLook();
 			mirror.scan(live, look);
@@ -281,7 +281,7 @@ export = () => {
 			same(canonical(mirror.scan(live, look)), canonical(live), "the snapshot");
 		});
 
-		it("finds every change to the entries of a skimmed table", () => {
+		it("finds every insertion, replacement, removal and move in a table that it checks shallowly", () => {
 			const random = new SeededRandom(1);
 			const [mirror, live] = mirrorOf();
 			const anyIndex = (): number => random.integer(0, live.chest.size() - 1);

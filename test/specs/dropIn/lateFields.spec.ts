@@ -77,21 +77,21 @@ export = () => {
 		const options = { switches: { handlerOrder } };
 
 		for (const [title, [path, habits]] of pairs(LATE)) {
-			it(`one session finds ${title}: ${handlerOrder}`, () => {
+			it(`Baton warns once about a field that is written only as the player leaves: ${title} (${handlerOrder})`, () => {
 				const heard = warningsOf(habits, options);
 				same(heard.size(), 1, `the count of [${heard.join("\n")}]`);
 				expectText(heard[0], path, "only when a session ends");
 			});
 		}
 
-		it(`a last action is none, however often, and nor is a field that play changes too: ${handlerOrder}`, () => {
+		it(`no late_field warning is given for a change just before leaving, or a field that also changes in play (${handlerOrder})`, () => {
 			const spend = (data: Data) => (data.Cash -= 10);
 			same(warningsOf({ last: spend, sessions: 3 }, options).join(), "", "warnings of last actions");
 			same(warningsOf({ play: spend, leave: spend }, options).join(), "", "warnings of both");
 		});
 	}
 
-	it("the keys that a list loses are named", () => {
+	it("the warning about a sparse array lists the keys that are not stored", () => {
 		const play = (data: Data) => {
 			data.Bar = ["dirt", "sand"];
 			rawset(data.Bar, 6, "sword");

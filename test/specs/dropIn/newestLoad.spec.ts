@@ -55,9 +55,9 @@ const stall = (server: Server) => {
 };
 
 export = () => {
-	describe("rule S30: the newest load wins", () => {
+	describe("rule S30: of two servers that wait to load a profile, the later one gets it", () => {
 		for (const gap of [2, 3, 5, 8, 9, 10, 11, 12, 20]) {
-			it(`after a crash, ${gap} s apart, as on the original [long]`, () => {
+			it(`if they start ${gap} s apart after the holder crashes, as in the original ProfileStore [long]`, () => {
 				same(winner(1, gap, [original, original], crash), "newer", "on the original");
 				for (const seed of $range(1, 6))
 					same(winner(seed, gap, [baton, baton], crash), "newer", `seed ${seed}`);
@@ -69,7 +69,7 @@ export = () => {
 			["second call hangs", { effect: "hang", nth: 2 }],
 			["first write is answered late", { effect: "delay", stage: "respond", seconds: 8, durableOnly: true }],
 		] as const) {
-			it(`although the older load's ${name}, as on the original [long]`, () => {
+			it(`even if the earlier load's ${name}, as in the original ProfileStore [long]`, () => {
 				const trouble = (holder: Server, server: Server) => {
 					holder.crash();
 					server.world.faults.add({ service: "DataStore", store: "Players", server, count: 1, ...hit });
@@ -79,7 +79,7 @@ export = () => {
 			});
 		}
 
-		it("although the older load asks between the newer's read and its write, as on the original [long]", () => {
+		it("even if the earlier load writes between the later one's read and write, as in the original ProfileStore [long]", () => {
 			const trouble = (holder: Server, older: Server) => {
 				const { world } = holder;
 				const slow = { service: "DataStore", store: "Players", effect: "delay", stage: "apply" } as const;
@@ -98,7 +98,7 @@ export = () => {
 		});
 
 		for (const seconds of [12, 16, 20, 25]) {
-			it(`although the older load is cut off for ${seconds} s, and then finds the newer's session [long]`, () => {
+			it(`even if the earlier load resumes after a DataStore outage of ${seconds} s [long]`, () => {
 				const trouble = (holder: Server, server: Server) => {
 					const { world } = server;
 					const from = world.now() + 2.5;
@@ -121,7 +121,7 @@ export = () => {
 			["ProfileStore", original],
 		] as const) {
 			for (const gap of [2, 4, 7]) {
-				it(`when a holder on ${name} releases late, ${gap} s apart [long]`, () => {
+				it(`if they start ${gap} s apart and a holder on ${name} releases late [long]`, () => {
 					for (const seed of $range(1, 6))
 						same(winner(seed, gap, [first, baton], stall), "newer", `seed ${seed}`);
 				});
@@ -129,7 +129,7 @@ export = () => {
 		}
 	});
 
-	it("rule 0.4: a load that finds its own late write gets that record, also if a cancel returns the cached one", () => {
+	it("rule 0.4: a load whose write was applied late returns the stored record, not an outdated cached one", () => {
 		simulate({ switches: { cancelReturnsStored: true } }, (world) => {
 			const [holder, taker] = [new Lobby(world), new Lobby(world)];
 			const first = holder.start();

@@ -3,7 +3,7 @@ import { Lobby } from "./lobby";
 import { play } from "./market";
 
 export = () => {
-	it("rule 2.3: a queued write takes no overdue lock from a holder that beats again", () => {
+	it("rule 2.3: a delayed takeover write does not take the lock if the holder's heartbeat has resumed", () => {
 		play(
 			({ lobby, world }) => {
 				const fault = { server: lobby.server, effect: "failBefore" } as const;

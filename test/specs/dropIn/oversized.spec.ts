@@ -10,7 +10,7 @@ const nameOf = ({ pets }: Data): unknown => rawget(pets[0], "name");
 
 export = () => {
 	describe("rule S34: a value over 4 MB [long]", () => {
-		it("duplicates no pet that has it as its name, and OnError names it for both players", () =>
+		it("in a transferred pet's name does not duplicate the pet, and OnError reports its path for both players", () =>
 			play(({ lobby, world, ann, sell }) => {
 				rawset(ann.Data.pets[0], "name", "Rex");
 				lobby.save(ann);
@@ -24,7 +24,7 @@ export = () => {
 				expectText(errors, 'Data.pets[0].name of "a"', 'Data.odd of "a"', 'Data.pets[0].name of "b"', "4 MB");
 			}));
 
-		it("duplicates nothing from a ProfileService meta tag, alone or together with Data", () =>
+		it("in ProfileService's meta tags, or split between tags and Data, is left out while other changes are saved", () =>
 			play(({ world }) => {
 				const open = () => {
 					const server = world.startServer();
@@ -50,7 +50,7 @@ export = () => {
 				same((later.GetMetaTag("note") as string).size(), 200_000, "the note");
 			}));
 
-		it("cancels a trade, and keeps the last good value from before it", () =>
+		it("makes TradeAsync return too_large, and the field keeps its last saved value", () =>
 			play(({ lobby, ann, bob, trade, sell }) => {
 				ann.Data.odd = "sword";
 				lobby.save(ann);
@@ -84,7 +84,7 @@ export = () => {
 			);
 		}
 
-		it("undoes an escrow step that changes it, but not one beside it", () =>
+		it("fails an escrow step that writes it with invalid_data, but not a step that changes other fields", () =>
 			play(({ lobby, bob }) => {
 				const crowns = crownsOf(lobby);
 				const buy = (odd?: string) => lobby.server.run(() => crowns.run(bob, odd));
@@ -96,7 +96,7 @@ export = () => {
 				same(textOf({ Data: lobby.save(bob) }), "70/1", "stored");
 			}));
 
-		it("undoes an escrow step whose request does not fit", () =>
+		it("an escrow returns invalid_data and undoes the payment if its open request does not fit in the record", () =>
 			play(({ lobby, world, bob }) => {
 				const crowns = crownsOf(lobby);
 				bob.Data.odd = "x".rep(4_193_000);

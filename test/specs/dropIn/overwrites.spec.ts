@@ -97,7 +97,7 @@ const PLAY: Record<string, (market: Market, bob: Profile) => unknown> = {
 		);
 		coins += 100;
 	},
-	"a copy that is written at the leave earns most of it again": (market, bob) => {
+	"a copy that OnLastSave writes has earned most of the price again": (market, bob) => {
 		const { server } = market.lobby;
 		const player = server.join(7);
 		bob.AddUserId(7);
@@ -114,7 +114,7 @@ const PLAY: Record<string, (market: Market, bob: Profile) => unknown> = {
 		gift(market, 1);
 		bob.Data.pets = [{ level: 2 }, { level: 1 }];
 	},
-	"play undoes it right before the end": (market, bob) => {
+	"play restores the old value right before EndSession": (market, bob) => {
 		sale(market);
 		bob.Data.coins = 100;
 	},
@@ -123,7 +123,7 @@ const PLAY: Record<string, (market: Market, bob: Profile) => unknown> = {
 		market.lobby.server.run(() => market.trade(() => bob.Data.pets.pop()));
 		bob.Data = copyOf(bob.Data);
 	},
-	"a refused trade is undone": (market, bob) => {
+	"a rejected trade is rolled back": (market, bob) => {
 		gift(market, print as never);
 		bob.Data = copyOf(bob.Data);
 	},
@@ -147,7 +147,7 @@ function payThen({ lobby, world, bob, trade }: Market, byTrade: number, later: n
 }
 
 const UNSUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
-	"the buyer sells all fish a minute later": (market, bob) => {
+	"the buyer sells all pets a minute later": (market, bob) => {
 		sale(market);
 		market.world.wait(60);
 		bob.Data.pets = [];
@@ -155,7 +155,7 @@ const UNSUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
 	},
 	"play earns a little more than the price": (market) => payThen(market, -100, 120),
 	"play earns exactly the price": (market) => payThen(market, -100, 100),
-	"the function changes both places, and the copy is written at the end": ({ lobby, world, trade }, bob) => {
+	"the trade also changes the copy that OnLastSave writes": ({ lobby, world, trade }, bob) => {
 		let coins = 100;
 		bob.OnLastSave.Connect(() => (bob.Data.coins = coins));
 		lobby.server.run(() => trade(() => (bob.Data.coins = coins -= 100)));
@@ -186,11 +186,11 @@ const UNSUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
 };
 
 export = () => {
-	describe("rule S32: what the game overwrites", () => {
+	describe("rule S32: detecting that the game has overwritten a commit's change in Data", () => {
 		for (const [cases, title, words, count] of [
-			[OVERWRITES, "is named", "has undone", 1],
-			[PLAY, "is not proven if", "Baton", 0],
-			[UNSUSPECTED, "is nothing if", "Baton", 0],
+			[OVERWRITES, "warns of an overwrite", "has undone", 1],
+			[PLAY, "does not warn if", "Baton", 0],
+			[UNSUSPECTED, "does not warn if", "Baton", 0],
 		] as const) {
 			for (const [name, act] of pairs(cases)) {
 				it(`${title} ${name}`, () =>
@@ -210,7 +210,7 @@ export = () => {
 			}
 		}
 
-		it("is named if a listener undoes a part of TradeAsync", () =>
+		it("warns if an OnSave listener undoes part of a TradeAsync", () =>
 			play(({ lobby, bob, trade, sell }) => {
 				bob.OnSave.Connect(() => (bob.Data.coins = 100));
 				lobby.server.run(() => trade(() => sell()));
@@ -218,7 +218,7 @@ export = () => {
 				expectText(warned(lobby)[0], "TradeAsync", 'Data.coins of "b"', "OnSave", "own copy");
 			}));
 
-		it("is named if the trade has also moved many items", () =>
+		it("names the overwritten field even if the trade has also added 30 items", () =>
 			play(({ lobby, bob, trade, sell }) => {
 				const bag = new Map<string, number>();
 				(bob.Data as Data & { bag: object }).bag = bag;
@@ -232,7 +232,7 @@ export = () => {
 				expectText(warned(lobby).join(), "TradeAsync", 'Data.coins of "b"');
 			}));
 
-		it("is named for a profile that TradeAsync does not list", () =>
+		it("also warns for a profile that was not passed to TradeAsync", () =>
 			play(({ lobby, ann, bob, sell }) => {
 				bob.OnSave.Connect(() => (bob.Data.coins = 100));
 				lobby.server.run(() => [lobby.store.TradeAsync([ann], () => sell())]);
@@ -240,7 +240,7 @@ export = () => {
 			}));
 
 		for (const isPutBack of [true, false]) {
-			it(`is ${isPutBack ? "named if the game copies a field back" : "not proven by play right before"} as its player leaves`, () =>
+			it(`${isPutBack ? "warns if PlayerRemoving restores the old value" : "does not warn if play restores the old value just before the player leaves"}`, () =>
 				play(({ lobby, world, bob, trade, sell }) => {
 					const { server } = lobby;
 					const player = server.join(7);
@@ -262,14 +262,14 @@ export = () => {
 				}));
 		}
 
-		it("is named if the function of TradeAsync leaves its change to a later frame", () =>
+		it("warns if the function of TradeAsync defers its change to a later frame", () =>
 			play(({ lobby, trade, sell }) => {
 				lobby.server.run(() => trade(() => lobby.server.task.delay(0.02, sell) !== undefined));
 				same(warned(lobby).size(), 1, "warnings");
 				expectText(warned(lobby)[0], "TradeAsync", 'Data.coins of "a"', "Change Data in the function");
 			}));
 
-		it("is named if a listener undoes an escrow's payment", () =>
+		it("warns if an OnSave listener undoes an escrow's payment", () =>
 			play(({ lobby, bob }) => {
 				const crowns = crownsOf(lobby);
 				bob.OnSave.Connect(() => (bob.Data.coins = 100));
@@ -277,7 +277,7 @@ export = () => {
 				expectText(warned(lobby).join(), '"take" of "Crown"', 'Data.coins of "b"');
 			}));
 
-		it("is not proven by play that goes on from the change, in place or by copies", () =>
+		it("does not warn if later play builds on the change, in place or by replacing Data", () =>
 			play(({ lobby, world, ann, bob, trade, sell }) => {
 				const crowns = crownsOf(lobby);
 				ann.OnSave.Connect(() => {});
@@ -293,7 +293,7 @@ export = () => {
 	});
 
 	describe("OnEscrow", () => {
-		it("lets a game that keeps its own copy take over each step", () =>
+		it("fires after each escrow step, so that a game can update its own copy of Data", () =>
 			play(({ lobby, world, bob }) => {
 				let own = copyOf(bob.Data);
 				const seen = new Array<string>();

@@ -36,7 +36,7 @@ function timeJoin(lobby: Lobby): [seconds: number, coins: number] {
 const PAST_CACHE = 5;
 
 export = () => {
-	describe("rule S26: what the game changes until the store has read the record", () => {
+	describe("rule S26: a late change to Data, made after a save or release has begun", () => {
 		for (const ending of ["a leave", "a shutdown", "a hop"]) {
 			for (const signal of ["OnLastSave", "OnSessionEnd"] as const) {
 				it(`is stored at ${ending}, if a listener of ${signal} yields`, () =>
@@ -58,7 +58,7 @@ export = () => {
 			}
 		}
 
-		it("is waited for by a rejoin in the same instant, also on a platform without frames", () => {
+		it("a rejoin in the same instant as EndSession gets the latest data, even on a platform without frames", () => {
 			simulate({ switches: { frames: false } }, (world) => {
 				const lobby = new Lobby(world);
 				const profile = lobby.start();
@@ -68,7 +68,7 @@ export = () => {
 			});
 		});
 
-		it("is stored if the store is slow", () =>
+		it("is stored if it comes 1.5 s after EndSession, before the slow request reaches the DataStore", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				world.wait(PAST_CACHE);
@@ -82,7 +82,7 @@ export = () => {
 			}));
 
 		for (const profile of ["near", "live"] as const) {
-			it(`is in the first and only call of a save and of a release, also from the cache, at ${profile}`, () => {
+			it(`is stored without a second request if it comes within 60 ms (latency: ${profile})`, () => {
 				simulate({ profile }, (world) => {
 					const lobby = new Lobby(world);
 					const open = lobby.start();
@@ -113,7 +113,7 @@ export = () => {
 			world.waitUntil(() => calls()[0]?.appliedAt !== undefined, 5);
 		}
 
-		it("does not keep the earlier play from an offline edit that reads after the release's first write", () =>
+		it("does not cause earlier changes to be lost to a SetAsync between the release's two writes", () =>
 			play((admin, world) => {
 				// It keeps no tails, which the edit's view would have.
 				const lobby = new Lobby(world, { isStudio: true });
@@ -124,7 +124,7 @@ export = () => {
 				same(saved(lobby).coins, 50, "coins");
 			}));
 
-		it("is found in the tail if the server crashes between that write and the next", () =>
+		it("is recovered from the log if the server crashes between the release's two writes", () =>
 			play((lobby, world) => {
 				changeDuringRelease(lobby);
 				same(`${saved(lobby).coins} ${lobby.stored().Lock?.Presence}`, "50 true", "coins and presence");
@@ -134,14 +134,14 @@ export = () => {
 			}));
 
 		for (const effect of ["loseCommit", "loseAnswer", "duplicate"] as const)
-			it(`is stored, and the lock given up, if that write meets ${effect}`, () =>
+			it(`is stored, and the lock released, if the release's first write has the fault ${effect}`, () =>
 				play((lobby, world) => {
 					changeDuringRelease(lobby, effect);
 					world.wait(10);
 					same(`${saved(lobby).odd} ${lobby.stored().Lock}`, "late nil", "the change and the lock");
 				}));
 
-		it("is all that is stored: the game may clear its tables afterwards", () =>
+		it("is ignored once the release is written, so the game may then clear its tables", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				profile.Data.coins = 5;
@@ -154,7 +154,7 @@ export = () => {
 				same(lobby.server.warnings.join(), "", "warnings");
 			}));
 
-		it("is never half of a list that OnSave rebuilds", () =>
+		it("is recovered in full after a crash if OnSave rebuilds a list over several frames", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				profile.OnSave.Connect(() => {
@@ -172,7 +172,7 @@ export = () => {
 				same(new Lobby(world).start().Data.pets.size(), 300, "pets");
 			}));
 
-		it("costs no second request if nothing has changed", () =>
+		it("without such a change, a save and a release cost one request each", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				let updates = 0;
@@ -186,7 +186,7 @@ export = () => {
 				same(updates, 2, "requests");
 			}));
 
-		it("follows in a second write if the store is slow, so that the first one counts", () =>
+		it("is stored by a second write if the DataStore is slow, without cancelling the first", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				world.wait(PAST_CACHE);
@@ -199,7 +199,7 @@ export = () => {
 				same(`${early} ${saved(lobby).coins}`, "1 2", "the stored coins");
 			}));
 
-		it("needs no further write once the try after an overtaken one has stored it", () =>
+		it("causes no further write once the retry of a timed-out save has stored it", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				world.wait(PAST_CACHE);
@@ -215,7 +215,7 @@ export = () => {
 				same(world.trace.count({ store: "Players", key: "a", since }), 0, "further calls");
 			}));
 
-		it("does not hold up a hop in an outage", () =>
+		it("waiting for such changes does not delay a handoff during the holder's DataStore outage", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				profile.Data.coins = 5;
@@ -226,7 +226,7 @@ export = () => {
 			}));
 	});
 
-	describe("a save that fails for long", () => {
+	describe("a drop-in's save that has failed for a minute", () => {
 		/** Returns when a try has just failed, so that a whole pause lies ahead. */
 		function failForAMinute(lobby: Lobby): StoreProfile<Data> {
 			const { world } = lobby.server;
@@ -243,14 +243,14 @@ export = () => {
 			return profile;
 		}
 
-		it("pauses for 20 s at most, as the originals do", () =>
+		it("is retried at least every 20 s, as in the original libraries", () =>
 			play((lobby, world) => {
 				failForAMinute(lobby);
 				world.wait(21);
 				same(saved(lobby).coins, 5, "the stored coins");
 			}));
 
-		it("is tried at once by a Save", () =>
+		it("is retried immediately when the game calls Save", () =>
 			play((lobby, world) => {
 				const profile = failForAMinute(lobby);
 				profile.Data.coins = 6;
@@ -259,7 +259,7 @@ export = () => {
 				same(saved(lobby).coins, 6, "the stored coins");
 			}));
 
-		it("is tried at once for a message", () =>
+		it("is retried immediately when a message arrives", () =>
 			play((lobby, world) => {
 				const [sender, profile] = [new Lobby(world), failForAMinute(lobby)];
 				let heard = 0;
@@ -271,7 +271,7 @@ export = () => {
 	});
 
 	describe("OnAfterSave", () => {
-		it("confirms no purchase that an overlapping save still has to store [long]", () => {
+		it("fires for two overlapping saves only once the second one's change is stored [long]", () => {
 			for (const pause of [0.02, 0.1, 0.2, 0.3, 0.4, 0.5, 0.7]) {
 				play((lobby) => {
 					const profile = lobby.start();
@@ -292,7 +292,7 @@ export = () => {
 			}
 		});
 
-		it("is held back for 5 s only by a later save that fails", () =>
+		it("is delayed by only about 5 s if a later save keeps failing", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				let heard = 0;
@@ -317,7 +317,7 @@ export = () => {
 				same(heard, 1, "signals after 7 s");
 			}));
 
-		it("confirms no purchase by the signal of an earlier save, however long its own fails", () =>
+		it("Wait() after a Save returns only once that save is stored, even if it fails for 20 s", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				const where = { service: "DataStore", store: "Players", op: "UpdateAsync" } as const;
@@ -333,7 +333,7 @@ export = () => {
 				same(saved(lobby).coins, 2, "the stored coins at the signal");
 			}));
 
-		it("fires after one write while the store steadily takes 8 s", () =>
+		it("fires within 10 s of Save while each DataStore request takes 8 s", () =>
 			play((lobby, world) => {
 				world.faults.add({ service: "DataStore", effect: "delay", seconds: 8 });
 				const profile = lobby.start();
@@ -347,7 +347,7 @@ export = () => {
 				must(world.now() - since < 10, `${world.now() - since} s`);
 			}));
 
-		it("fires although the game saves without a break", () =>
+		it("keeps firing while the game calls Save every 0.3 s", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				let heard = 0;
@@ -359,7 +359,7 @@ export = () => {
 				must(heard > 10, `${heard} signals`);
 			}));
 
-		it("gives way to OnError while the data are too large [long]", () =>
+		it("does not fire while Data is too large to save, and OnError fires instead [long]", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				let heard = 0;
@@ -377,8 +377,8 @@ export = () => {
 			}));
 	});
 
-	describe("broken text", () => {
-		it("is repaired in keys and values, and OnError names each player", () =>
+	describe("invalid values in a drop-in's Data", () => {
+		it("invalid UTF-8 in keys and values is replaced by U+FFFD, and OnError names each player", () =>
 			play((lobby) => {
 				for (const key of ["a", "b"]) {
 					const profile = lobby.start(key);
@@ -401,7 +401,7 @@ export = () => {
 				same(warned(lobby, "U+FFFD").size(), 2, "warnings");
 			}));
 
-		it("or any other bad value never takes a neighbour's in a shifted list", () =>
+		it("an unstorable field falls back to its own item's last value, not a neighbour's, after a list shifts", () =>
 			play((lobby) => {
 				const profile = lobby.start();
 				const list: Array<{ name: unknown }> = [{ name: "Rex" }, { name: "Tom" }];
@@ -415,7 +415,7 @@ export = () => {
 			}));
 	});
 
-	describe("rule S27: where heartbeats tell nothing, the original's rule holds", () => {
+	describe("rule S27: a drop-in's load of a locked profile when heartbeats or messages are unavailable", () => {
 		for (const studio of ["holder", "loader"]) {
 			const pair = (world: World) =>
 				[
@@ -423,7 +423,7 @@ export = () => {
 					new Lobby(world, { isStudio: studio === "loader" }),
 				] as const;
 
-			it(`the holder is asked first, with Studio as the ${studio}`, () =>
+			it(`asks the holder to release, and gets its unsaved data, with Studio as the ${studio}`, () =>
 				play((_, world) => {
 					const [holder, loader] = pair(world);
 					holder.start().Data.coins = 5;
@@ -432,7 +432,7 @@ export = () => {
 					must(seconds <= 6.5, `${seconds} s`);
 				}));
 
-			it(`a dead one is outwaited with a warning, with Studio as the ${studio}`, () =>
+			it(`takes a crashed holder's lock after about 45 s and warns, with Studio as the ${studio}`, () =>
 				play((_, world) => {
 					const [holder, loader] = pair(world);
 					holder.start();
@@ -443,7 +443,7 @@ export = () => {
 				}));
 		}
 
-		it("which gives a silent holder a minute with ProfileService's API", () =>
+		it("takes a crashed holder's lock after a minute with ProfileService's API", () =>
 			play((_, world) => {
 				const [holder, loader] = [false, true].map((isStudio) => world.startServer({ isStudio }));
 				const load = (server: Server) =>
@@ -458,7 +458,7 @@ export = () => {
 				must(seconds >= 60 && seconds <= 64, `${seconds} s`);
 			}));
 
-		it("in a MemoryStore outage, with what the holder has saved meanwhile [long]", () =>
+		it("gets a crashed holder's data within 48 s during a MemoryStore outage [long]", () =>
 			play((lobby, world) => {
 				const [profile, other] = [lobby.start(), new Lobby(world)];
 				world.faults.add({ service: "MemoryStore", effect: "failBefore" });
@@ -471,7 +471,7 @@ export = () => {
 			}));
 
 		for (const later of [200, 300]) {
-			it(`in a MemoryStore outage, also if the lock expires: ${later} s after the crash [long]`, () =>
+			it(`finishes within 48 s if it starts ${later} s after a crash during a MemoryStore outage [long]`, () =>
 				play((lobby, world) => {
 					lobby.start();
 					world.faults.add({ service: "MemoryStore", effect: "failBefore" });
@@ -483,7 +483,7 @@ export = () => {
 				}));
 		}
 
-		it("in a MemoryStore outage, if the lock expires as the wait ends [long]", () => {
+		it("finishes within 48 s during a MemoryStore outage if the lock expires near the end of the wait [long]", () => {
 			for (const expiresIn of $range(34, 46, 2))
 				play((lobby, world) => {
 					lobby.start();
@@ -497,7 +497,7 @@ export = () => {
 				});
 		});
 
-		it("with the tail, if only the heartbeats cannot be read", () =>
+		it("recovers a crashed holder's logged changes if only its heartbeat cannot be read", () =>
 			play((lobby, world) => {
 				lobby.start().Data.coins = 5;
 				const other = lobby.crash();
@@ -505,7 +505,7 @@ export = () => {
 				same(timeJoin(other)[1], 5, "coins");
 			}));
 
-		it("but not against a server that beats [long]", () =>
+		it("never takes the lock of an unreachable holder that still has a heartbeat [long]", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				world.faults.add({ service: "Messaging", effect: "failBefore" });
@@ -524,7 +524,7 @@ export = () => {
 				must(profile.IsActive(), "the holder plays on");
 			}));
 
-		it("which is asked through MemoryStore while messages are lost [long]", () =>
+		it("asks the holder to release through MemoryStore while MessagingService drops messages [long]", () =>
 			play((lobby, world) => {
 				const [profile, bystander] = [lobby.start(), lobby.start("b")];
 				world.wait(20 * lobby.server.platform.random());
@@ -537,7 +537,7 @@ export = () => {
 				same(warned(other, "took the lock").size(), 0, "takeovers");
 			}, 5));
 
-		it("and not for a driver", () =>
+		it("unlike a drop-in, a driver does not take the lock of a Studio session after a timeout", () =>
 			play((_, world) => {
 				new Lobby(world, { isStudio: true }).start();
 				const server = world.startServer();
@@ -550,13 +550,13 @@ export = () => {
 			}));
 	});
 
-	describe("rule S28: an edit without a session", () => {
+	describe("rule S28: a drop-in's writes without a session", () => {
 		function viewOf(lobby: Lobby): StoreProfile<Data> {
 			return lobby.server.run(() => lobby.store.GetAsync("a")!);
 		}
 
 		for (const effect of ["failBefore", "delay", "landLate"] as const) {
-			it(`does not land on a later session after ${effect}`, () =>
+			it(`a SetAsync that is held up by the fault ${effect} does not overwrite a later session's data`, () =>
 				play((admin, world) => {
 					leave(admin, admin.start());
 					const view = viewOf(admin);
@@ -581,7 +581,7 @@ export = () => {
 				}));
 		}
 
-		it("spares a session that begins between its read and its prompt write", () => {
+		it("SetAsync reports an error instead of overwriting a session that starts while it is in flight", () => {
 			simulate({ profile: "fast" }, (world) => {
 				const [admin, other] = [new Lobby(world), new Lobby(world)];
 				leave(admin, admin.start());
@@ -600,7 +600,7 @@ export = () => {
 			});
 		});
 
-		it("restores a copy from before a session", () =>
+		it("SetAsync restores a copy that GetAsync read before the last session", () =>
 			play((admin) => {
 				leave(admin, admin.start());
 				const backup = viewOf(admin);
@@ -611,7 +611,7 @@ export = () => {
 				same(saved(admin).coins, 0, "coins");
 			}));
 
-		it("keeps a crashed server's gift and processed message", () =>
+		it("GetAsync and SetAsync preserve a crashed server's logged transfer and processed message", () =>
 			play((lobby) => {
 				lobby.server.run(() => lobby.store.MessageAsync("a", { coins: 100 }));
 				const [ann, bob] = [lobby.start("a"), lobby.start("b")];
@@ -635,7 +635,7 @@ export = () => {
 			}));
 
 		for (const isCleared of [false, true]) {
-			it(`keeps what was posted since its view was read, ${isCleared ? "with" : "without"} ClearGlobalUpdates`, () =>
+			it(`OverwriteAsync keeps global updates posted after ViewProfileAsync, ${isCleared ? "with" : "without"} ClearGlobalUpdates`, () =>
 				play(({ server }) => {
 					const store = server.run(() => createService(server.platform).GetProfileStore("Old", template()));
 					const listed = () =>
@@ -659,7 +659,7 @@ export = () => {
 				}));
 		}
 
-		it("keeps what was posted between two overwrites of one view with ClearGlobalUpdates", () =>
+		it("a second OverwriteAsync after ClearGlobalUpdates keeps a global update posted since the first", () =>
 			play(({ server }) => {
 				const store = server.run(() => createService(server.platform).GetProfileStore("Old", template()));
 				const listed = server.run(() => {
@@ -674,7 +674,7 @@ export = () => {
 				same(listed.map(([, data]) => data.Type).join(), "gift", "the updates");
 			}));
 
-		it("sends a message once whose answer is lost", () =>
+		it("MessageAsync stores its message once although the response is lost", () =>
 			play((lobby, world) => {
 				world.faults.add({ service: "DataStore", key: "a", effect: "loseAnswer", count: 1 });
 				same(
@@ -686,7 +686,7 @@ export = () => {
 			}));
 	});
 
-	it("rule S29: a player who is back waits for the release, and gets what another server has stored [long]", () =>
+	it("rule S29: a rejoin waits for the unconfirmed release, and then loads what another server saved meanwhile [long]", () =>
 		play((lobby, world) => {
 			const profile = lobby.start();
 			profile.Data.coins = 100;
@@ -705,7 +705,7 @@ export = () => {
 
 	for (const keyThroughput of ["error", "wait"] as const) {
 		for (const way of ["hops", "hops without MemoryStore", "rejoins"]) {
-			it(`lets a player of 3.9 MB in who ${way} right after an early save, with throttling by ${keyThroughput} [long]`, () => {
+			it(`a 3.9 MB profile loads intact if its player ${way} right after a save (throttling: ${keyThroughput}) [long]`, () => {
 				simulate({ profile: "live", switches: { keyThroughput } }, (world) => {
 					const lobby = new Lobby(world);
 					const profile = lobby.start();
@@ -729,7 +729,7 @@ export = () => {
 	}
 
 	for (const seed of [3, 4, 6])
-		it(`a holder that has released 3.9 MB leaves the key's reads to the load, seed ${seed} [long]`, () =>
+		it(`a 3.9 MB profile is handed off without its old holder using up the key's read quota, seed ${seed} [long]`, () =>
 			simulate({ seed, profile: "live", switches: { keyThroughput: "wait" } }, (world) => {
 				const profile = new Lobby(world).start();
 				profile.Data.odd = "x".rep(3_900_000);
@@ -738,7 +738,7 @@ export = () => {
 				same((new Lobby(world).start() as StoreProfile<Data> | undefined)?.Data.coins, 5, "coins");
 			}));
 
-	describe("state outside Data", () => {
+	describe("games that copy some state into Data only when a session ends", () => {
 		function buyHouse(lobby: Lobby, key: string): StoreProfile<Data> {
 			const profile = lobby.start(key);
 			profile.OnLastSave.Connect(() => (profile.Data.odd = { house: true }));
@@ -747,14 +747,14 @@ export = () => {
 			return profile;
 		}
 
-		it("is warned of once", () =>
+		it("Baton warns once, naming the field and SCAN_BETWEEN_SAVES", () =>
 			play((lobby) => {
 				for (const key of ["a", "b"]) leave(lobby, buyHouse(lobby, key));
 				same(lobby.server.warnings.size(), 1, "warnings");
 				expectText(lobby.server.warnings[0], "Data.odd", "SCAN_BETWEEN_SAVES");
 			}));
 
-		it("is not seen in a last purchase before the game ends a session by itself", () =>
+		it("Baton does not warn about an ordinary change right before EndSession", () =>
 			play((lobby, world) => {
 				for (const key of ["a", "b"]) {
 					const profile = lobby.start(key);
@@ -765,7 +765,7 @@ export = () => {
 				same(lobby.server.warnings.join(), "", "warnings");
 			}));
 
-		it("is rolled back with the rest without scans between saves, and the player is in within 14 s", () =>
+		it("with SCAN_BETWEEN_SAVES off, a crash rolls all data back to the last save, and the next load takes under 14 s", () =>
 			play((lobby) => {
 				lobby.library.SetConstant("SCAN_BETWEEN_SAVES", 0);
 				buyHouse(lobby, "a");
@@ -775,7 +775,7 @@ export = () => {
 			}));
 
 		for (const sender of ["its own", "another"]) {
-			it(`is not parted from the rest by a global update of ${sender} server, without scans between saves`, () =>
+			it(`with SCAN_BETWEEN_SAVES off, a global update from ${sender} server does not save Data before the autosave`, () =>
 				play(({ server }, world) => {
 					const [store, other] = [server, world.startServer()].map((each) =>
 						each.run(() => {
@@ -803,7 +803,7 @@ export = () => {
 	});
 
 	for (const late of [8, 11, 15]) {
-		it(`confirms a save by the time of two answers if the store begins to answer ${late} s late`, () =>
+		it(`Save finishes within the time of two requests if the DataStore suddenly takes ${late} s to respond`, () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				world.wait(10);
@@ -814,7 +814,7 @@ export = () => {
 				must(world.now() - since < 2 * (late + 1), `${world.now() - since} s`);
 			}));
 
-		it(`lets a player in by the first answer if the store begins to answer ${late} s late`, () =>
+		it(`StartSessionAsync finishes within the time of one request if the DataStore suddenly takes ${late} s to respond`, () =>
 			play((lobby, world) => {
 				world.wait(10);
 				world.faults.add({ service: "DataStore", store: "Players", effect: "delay", seconds: late });
@@ -823,7 +823,7 @@ export = () => {
 			}));
 	}
 
-	it("stores ProfileService's meta tags within 30 s, whatever the period", () =>
+	it("ProfileService's meta tags are saved within 30 s, even with an AUTO_SAVE_PERIOD of 300", () =>
 		play(({ server }, world) => {
 			const profile = server.run(() => {
 				const service = createService(server.platform);
@@ -838,7 +838,7 @@ export = () => {
 			same(profile.KeyInfo.Version, Version, "the version, while no tag waits");
 		}));
 
-	it("leaves profiles and stores every name that the originals leave the game", () =>
+	it("a game can set its own fields, such as session or context, on drop-in profiles and stores", () =>
 		play((lobby) => {
 			const service = lobby.server.run(() =>
 				createService(lobby.server.platform).GetProfileStore("Old", template()),
@@ -864,7 +864,7 @@ export = () => {
 			must(lobby.server.run(() => service.LoadProfileAsync("a")) !== undefined, "loaded again");
 		}));
 
-	it("brings a driver's save and unscanned changes back at one instant", () =>
+	it("a crash after a driver's save also recovers the drop-in change made in the same frame", () =>
 		play((lobby, world) => {
 			const open = ({ server }: Lobby) =>
 				server.run(() => {

@@ -16,7 +16,7 @@ const isWarned = ({ lobby }: Market): boolean =>
 	lobby.server.warnings.some((text) => holds(text, "Data.session") && holds(text, "[on_save_unpaired]"));
 
 export = () => {
-	it("a game that pairs OnSave with OnAfterSave is told when a scan fires only the first", () =>
+	it("Baton warns with on_save_unpaired if a scan fires an OnSave that removes a field for OnAfterSave to restore", () =>
 		play((market) => {
 			pairListeners(market.bob);
 			market.lobby.library.SetConstant("ON_SAVE_BEFORE_SCAN", 1);
@@ -24,7 +24,7 @@ export = () => {
 			same(isWarned(market), true, "the warning");
 		}));
 
-	it("is told the same at a trade, and keeps its field through ordinary saves", () =>
+	it("a field that OnSave removes and OnAfterSave restores causes on_save_unpaired in a trade, but not in a save", () =>
 		play((market) => {
 			const { lobby, bob, world } = market;
 			pairListeners(bob);
@@ -37,7 +37,7 @@ export = () => {
 			same(isWarned(market), true, "the warning");
 		}));
 
-	it("listeners that remove nothing get no such warning", () =>
+	it("OnSave and OnAfterSave listeners that remove no field cause no warning", () =>
 		play(({ lobby, bob, world, trade }) => {
 			bob.OnSave.Connect(() => (bob.Data.coins += 0));
 			bob.OnAfterSave.Connect(() => {});

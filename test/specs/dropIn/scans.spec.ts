@@ -47,7 +47,7 @@ function saveWithoutPause(scanner: Scanner, world: World): void {
 }
 
 export = () => {
-	it("keeps a pass of up to 25 ms in one frame, and the passes of saves within 5 % of the time", () => {
+	it("a scan of up to 25 ms runs in one frame, and nonstop saves spend at most 5% of the time scanning", () => {
 		const { scans, looks, warnings } = passes(10, 0.0024, saveWithoutPause);
 		same(looks.size(), 0, "last looks");
 		same(scans[9], scans[0], "the last scan's moment");
@@ -55,7 +55,7 @@ export = () => {
 		same(warnings, 0, "warnings");
 	});
 
-	it("spreads a longer pass over frames of 25 ms, commits it in the frame of its last look, and warns once", () => {
+	it("a scan of over 25 ms is spread over frames, takes effect in the frame of its final recheck, and warns once", () => {
 		const { scans, looks, commits, warnings } = passes(10, 0.01, saveWithoutPause);
 		must(scans[11] === scans[10] && scans[12] > scans[11], "two scans a frame");
 		must(looks[10] > scans[19] && looks[19] === looks[10], "a frame of its own for the last look");
@@ -68,7 +68,7 @@ export = () => {
 		["a pass of 20 ms, also right after a save's", 0.002, 0.6],
 		["a pass that a save has just begun", 0.01, 0],
 	] as const) {
-		it(`gives each heartbeat ${what}`, () => {
+		it(`each log write gets a scan that finished in the last 0.5 s: ${what}`, () => {
 			const beats = [3, 6, 9, 12];
 			const { commits } = passes(10, secondsEach, (scanner, world) => {
 				for (const beat of beats) {
@@ -87,14 +87,14 @@ export = () => {
 	}
 
 	for (const server of SCANNED_SERVERS.filter(({ isOrdinary }) => isOrdinary)) {
-		it(`tears no gift and loses at most 4 s with ${server.players} players of ${server.stores.join(" and ")} [long]`, () => {
+		it(`a crash splits no transfer and loses at most 4 s with ${server.players} drop-in players of ${server.stores.join(" and ")} [long]`, () => {
 			const figures = measureScans({ ...server, seed: 1, crashes: 1 });
 			same(scanMisses(server, figures).join("; "), "", "missed goals");
 			must(figures.frameSeconds > 0.01, "the scans take time");
 		});
 	}
 
-	it("stores what the data store would, after any changes in place [long]", () => {
+	it("after random changes to Data, a scan's snapshot is stored exactly as Data itself would be [long]", () => {
 		simulate({}, (world) => {
 			for (const seed of $range(1, 60)) {
 				const random = new SeededRandom(seed);

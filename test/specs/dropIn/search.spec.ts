@@ -67,7 +67,7 @@ export = () => {
 	}
 
 	for (const [alarm, spoil] of SPOILED) {
-		it(`the differential judge says "${alarm}" of a library that does so [long]`, () => {
+		it(`the comparison with the original library reports ${alarm === "" ? "nothing for a correct drop-in" : `"${alarm}" for a drop-in with that bug`} [long]`, () => {
 			const steps = ACTIONS.map((action) => ({ ...action, id: action.kind, gap: 1 }));
 			const traits = { profile: "live", cancels: false, hasStudio: false, hasOutside: false } as const;
 			const program: Program = { ...traits, library: "ProfileStore", steps };

@@ -20,8 +20,8 @@ function takeGifts(profile: StoreProfile<Data>): void {
 }
 
 export = () => {
-	describe("after a crash", () => {
-		it("has what aliases wrote 4 s before, with user ids and metadata, within 14 s", () =>
+	describe("a drop-in's load after a crash", () => {
+		it("recovers nested changes, user ids and metadata from 4 s before the crash, within 14 s", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				const { pets } = profile.Data;
@@ -41,7 +41,7 @@ export = () => {
 				same(lobby.server.warnings.join(), "", "warnings");
 			}));
 
-		it("has not copied a gift whose receiver left", () => {
+		it("finds a transfer neither duplicated nor lost if its receiver had just left", () => {
 			for (const seed of $range(1, 10)) {
 				play((lobby, world) => {
 					const [giver, friend] = [lobby.start("a"), lobby.start("b")];
@@ -57,7 +57,7 @@ export = () => {
 			}
 		});
 
-		it("has not torn a gift whose receiver's OnLastSave yields", () => {
+		it("finds both halves of a transfer or neither if its receiver's OnLastSave was yielding", () => {
 			for (const tenths of $range(1, 30)) {
 				play((lobby, world) => {
 					const [giver, friend] = [lobby.start("a"), lobby.start("b")];
@@ -74,7 +74,7 @@ export = () => {
 			}
 		});
 
-		it("has each message once", () => {
+		it("ends up with each message applied exactly once", () => {
 			for (const seconds of $range(0, 6)) {
 				play((lobby, world) => {
 					takeGifts(lobby.start());
@@ -89,7 +89,7 @@ export = () => {
 			}
 		});
 
-		it("has ProfileService's meta tags together with the data", () =>
+		it("recovers ProfileService's meta tags together with the data", () =>
 			play((_, world) => {
 				const [first, second] = [world.startServer(), world.startServer()];
 				const load = (server = first) =>
@@ -109,7 +109,7 @@ export = () => {
 			}));
 
 		for (const fires of [0, 1]) {
-			it(`never has half of what OnSave completes, with ON_SAVE_BEFORE_SCAN ${fires}`, () =>
+			it(`recovers a change only together with what OnSave adds to it, with ON_SAVE_BEFORE_SCAN ${fires}`, () =>
 				play((lobby) => {
 					lobby.library.SetConstant("ON_SAVE_BEFORE_SCAN", fires);
 					const profile = lobby.start();
@@ -122,8 +122,8 @@ export = () => {
 		}
 	});
 
-	describe("odd data", () => {
-		it("come through saves, tails and loads as Roblox stores them", () =>
+	describe("unusual values in a drop-in's Data", () => {
+		it("come out of saves, crash recovery and loads exactly as a plain DataStore would store them", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				profile.Data.odd = ODD.mapFiltered((make) => make() as defined | undefined);
@@ -137,7 +137,7 @@ export = () => {
 				same(canonical(fresh.save(back)), wanted, "stored");
 			}));
 
-		it("keep their last good value if they cannot be stored, and are named once [long]", () =>
+		it("an unstorable value is saved as its last valid value, and reported to OnError once [long]", () =>
 			play((lobby) => {
 				const profile = lobby.start();
 				profile.Data.odd = "good";
@@ -161,7 +161,7 @@ export = () => {
 				same(lobby.save(profile).odd, 1, "mended");
 			}));
 
-		it("keep what follows a gap through loads and messages", () =>
+		it("an array keeps the elements after a hole through a handoff, a message and a crash", () =>
 			play((lobby, world) => {
 				lobby.start().Data.odd = ["a", undefined, "c"];
 				const other = new Lobby(world);
@@ -170,7 +170,7 @@ export = () => {
 				same(canonical(other.crash().start().Data.odd), canonical(["a", undefined, "c"]), "the list");
 			}));
 
-		it("may be a list", () =>
+		it("Data itself can be an array", () =>
 			play((lobby) => {
 				const profile = lobby.start();
 				profile.AddUserId(1);
@@ -179,8 +179,8 @@ export = () => {
 			}));
 	});
 
-	describe("a load", () => {
-		it("gets unsaved data from a living server within 4 s", () =>
+	describe("StartSessionAsync", () => {
+		it("gets the unsaved data of a running holder within 4 s", () =>
 			play((lobby, world) => {
 				const other = new Lobby(world);
 				lobby.start().Data.coins = 50;
@@ -190,7 +190,7 @@ export = () => {
 				must(world.now() - since <= 4, `took ${world.now() - since} s`);
 			}));
 
-		it("serves the newest caller", () =>
+		it("returns the profile to the later of two concurrent calls, and nil to the earlier", () =>
 			play((lobby) => {
 				let first: unknown = "waiting";
 				const second = lobby.server.run(() => {
@@ -200,7 +200,7 @@ export = () => {
 				must(first === undefined && second.IsActive(), "only the second has a profile");
 			}));
 
-		it("steals at once, and the holder hears of it", () =>
+		it("with Steal takes the lock within 4 s, and the old session ends without saving", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				lobby.server.pause();
@@ -212,7 +212,7 @@ export = () => {
 				same(profile.IsActive(), false, "active");
 			}));
 
-		it("gives up in an outage, which is critical until it is over", () =>
+		it("returns nil after two minutes of an outage, and IsCriticalState is true until after the outage", () =>
 			play((lobby, world) => {
 				const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 				same(lobby.start(), undefined, "profile");
@@ -223,7 +223,7 @@ export = () => {
 				must(!lobby.library.IsCriticalState && lobby.start().IsActive(), "over");
 			}));
 
-		it("waits for a release that fails", () =>
+		it("waits for the previous session's failing release, and then loads its data", () =>
 			play((lobby, world) => {
 				lobby.server.run(() => lobby.store.MessageAsync("a", { coins: 5 }));
 				const profile = lobby.start();
@@ -239,7 +239,7 @@ export = () => {
 				same(lobby.stored().GlobalUpdates![1].size(), 0, "messages");
 			}));
 
-		it("keeps a foreign value", () =>
+		it("preserves a stored value that is not a profile in the record's Overwritten field", () =>
 			play((lobby, world) => {
 				world.store("Players").set("a", 7);
 				lobby.save(lobby.start());
@@ -267,7 +267,7 @@ export = () => {
 		}
 	});
 
-	describe("in Studio", () => {
+	describe("a drop-in in Studio", () => {
 		it("uses memory without API access", () =>
 			play((_, world) => {
 				const studio = new Lobby(world, { isStudio: true, apiAccess: false });
@@ -277,7 +277,7 @@ export = () => {
 				expectText(studio.server.warnings[0], "kept in memory");
 			}));
 
-		it("does not save every minute as a driver does, since each save can part a gift without tails", () =>
+		it("does not save within the first minute as a driver does, but within its own autosave period", () =>
 			play((_, world) => {
 				const studio = new Lobby(world, { isStudio: true });
 				const [ann, bob] = [studio.start("a"), studio.start("b")];
@@ -290,7 +290,7 @@ export = () => {
 				same(coins(), "-60 60", "the coins after a period");
 			}));
 
-		it("gets in at once after a hard Stop", () =>
+		it("loads within 10 s after the previous Studio session stopped without releasing", () =>
 			play((_, world) => {
 				const studio = new Lobby(world, { isStudio: true });
 				studio.start();

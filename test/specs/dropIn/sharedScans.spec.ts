@@ -31,7 +31,7 @@ export = () => {
 		must(scans <= 6, `it took ${scans} scans`);
 	});
 
-	it("a late write is stored before Data is cleared, even if the last session's OnLastSave yields", () => {
+	it("a change one frame after EndSession is stored before Data is cleared, even if another OnLastSave yields", () => {
 		scansOf(({ server }, profiles) =>
 			server.run(() => {
 				profiles[profiles.size() - 1].OnLastSave.Connect(() => server.task.wait(0.1));

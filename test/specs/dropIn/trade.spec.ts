@@ -6,7 +6,7 @@ import { canonical, template } from "./programs";
 
 export = () => {
 	describe("rule E12: TradeAsync", () => {
-		it("changes the tables in the frame of the call, once for ten clicks, and answers when that is stored", () =>
+		it("changes Data in the calling frame, returns true once stored, and returns busy to concurrent calls", () =>
 			play(({ lobby, world, ann, bob, trade }) => {
 				const answers = new Array<string>();
 				lobby.server.run(() => {
@@ -20,7 +20,7 @@ export = () => {
 				same(loaded(world), AFTER, "stored");
 			}));
 
-		it("names a function that returns nothing after it has changed one side", () =>
+		it("warns once if its function changes only one of two profiles and returns nothing", () =>
 			play(({ lobby, ann, bob, trade }) => {
 				const pay = (isWhole: boolean) => (): void => {
 					bob.Data.coins -= 10;
@@ -79,7 +79,7 @@ export = () => {
 				}));
 		}
 
-		it("undoes the function's change of an unlisted profile, but not the play before it, also without scans", () => {
+		it("undoes a cancelled change to a profile that it was not given, but keeps that profile's earlier changes", () => {
 			for (const scans of [0, 1]) {
 				play(({ lobby, ann, bob, sell }) => {
 					lobby.library.SetConstant("SCAN_BETWEEN_SAVES", scans);
@@ -90,7 +90,7 @@ export = () => {
 			}
 		});
 
-		it("blames no function for the play of a profile that is not scanned between saves", () =>
+		it("does not warn about another profile's earlier changes when SCAN_BETWEEN_SAVES is off", () =>
 			play(({ lobby, trade }) => {
 				lobby.library.SetConstant("SCAN_BETWEEN_SAVES", 0);
 				lobby.start("c").Data.coins = 1;
@@ -98,7 +98,7 @@ export = () => {
 				same(lobby.server.warnings.join(), "", "warnings");
 			}));
 
-		it("takes a change back in its frame that does not fit beside the data before it [long]", () =>
+		it("returns too_large and undoes the change if the old and new data together exceed 4 MB [long]", () =>
 			play(({ lobby, ann, bob, trade, sell }) => {
 				ann.Data.odd = "x".rep(2_200_000);
 				same(
@@ -110,7 +110,7 @@ export = () => {
 				same(lobby.save(bob).coins, 100, "stored");
 			}));
 
-		it("leaves all or none at every crash, also of a pet that is given on and a processed message [long]", () => {
+		it("is atomic under a crash at any write, even if it processes a message and its pet is given away [long]", () => {
 			const seen = new Set<string>();
 			for (const effect of ["crashBefore", "crashAfter"] as const) {
 				for (let nth = 1; nth <= 7; nth++) {
@@ -143,7 +143,7 @@ export = () => {
 			same([...seen].sort().join("; "), `${BEFORE} 0/0, 1; 100/0 0/0 0/1, 0; ${AFTER} 0/0, 0`, "outcomes");
 		});
 
-		it("stores no trade without the gift that came just before it", () =>
+		it("is recovered after a crash together with a transfer made just before it", () =>
 			play(({ lobby, world, ann, trade }) => {
 				const cat = lobby.start("c");
 				cat.Data.pets.push({ level: 1 });
@@ -157,7 +157,7 @@ export = () => {
 				same(loaded(world, ["a", "b", "c"]), "100/1 0/1 0/0", "stored");
 			}));
 
-		it("shows a decided trade to GetAsync, so that SetAsync keeps it", () =>
+		it("is visible to GetAsync after a crash that follows the commit, so that SetAsync preserves it", () =>
 			play(({ lobby, world, trade }) => {
 				world.faults.add({ service: "DataStore", store: "CKMarkers", durableOnly: true, effect: "crashAfter" });
 				lobby.server.spawn(() => trade());
@@ -171,7 +171,7 @@ export = () => {
 				same(loaded(world), "101/0 0/1", "stored");
 			}));
 
-		it("goes on through an outage, while its players play on and their saves wait [long]", () =>
+		it("commits after a two-minute outage, during which sessions stay active and saves wait [long]", () =>
 			play(({ lobby, world, ann, bob, trade }) => {
 				world.faults.add({ service: "DataStore", effect: "failBefore", until: world.now() + 120 });
 				let [answer, savedCoins] = ["", -1];
@@ -186,7 +186,7 @@ export = () => {
 			}));
 
 		for (const isLeaving of [false, true]) {
-			it(`stores no half if a lock is stolen, and ${isLeaving ? "the other has left" : "ends the other session"}`, () =>
+			it(`returns unfinished and stores nothing if one lock is stolen, and ${isLeaving ? "the partner has left" : "ends the partner's session"}`, () =>
 				play(({ lobby, world, ann, trade }) => {
 					world.faults.add({ service: "Messaging", effect: "failBefore" });
 					const thief = new Lobby(world);
@@ -215,7 +215,7 @@ export = () => {
 			}
 		});
 
-		it("refuses an ended session and bad input before it calls the function", () =>
+		it("returns ended for an ended session, and throws for an invalid profile list or a nested call", () =>
 			play(({ lobby, ann, bob, trade }) =>
 				lobby.server.run(() => {
 					const view = lobby.store.GetAsync("a")!;
@@ -231,7 +231,7 @@ export = () => {
 				}),
 			));
 
-		it("joins stores of both libraries, with meta tags and without scans between saves", () =>
+		it("commits across ProfileStore and ProfileService, including meta tags, with SCAN_BETWEEN_SAVES off", () =>
 			play(({ lobby, world, ann }) => {
 				const open = ({ server }: Lobby) =>
 					server.run(() => {
@@ -252,7 +252,7 @@ export = () => {
 				same(`${textOf(back)} ${back.GetMetaTag("traded")} ${loaded(world, ["a"])}`, "0/1 true 0/0", "stored");
 			}));
 
-		it("writes to no data store for profiles in memory", () =>
+		it("needs no DataStore for Mock profiles", () =>
 			play(({ lobby, world }) => {
 				const { Mock } = lobby.store;
 				world.faults.add({ service: "DataStore", effect: "failBefore" });

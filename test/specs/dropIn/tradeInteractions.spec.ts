@@ -29,7 +29,7 @@ function serverOn(world: World, make: (server: Server) => ProfileStoreModule) {
 }
 
 export = () => {
-	describe("TradeAsync beside other calls", () => {
+	describe("TradeAsync combined with other features", () => {
 		for (const ending of ["a leave", "a hop", "a shutdown"]) {
 			it(`is stored if OnLastSave starts it at ${ending}`, () =>
 				play(({ lobby, world, ann, bob, trade }) => {
@@ -58,7 +58,7 @@ export = () => {
 				same(`${answer} ${loaded(world)}`, `true nil ${AFTER}`, "stored");
 			}));
 
-		it("trades a plot of 1 MB twice in a row [long]", () =>
+		it("commits twice in a row within 70 s on a profile of 1 MB [long]", () =>
 			play(({ lobby, world, ann, bob, trade }) => {
 				ann.Data.odd = "x".rep(1_000_000);
 				lobby.save(ann);
@@ -75,7 +75,7 @@ export = () => {
 				must(world.now() - since < 70, "in about a minute");
 			}));
 
-		it("is finished by Studio, or in a MemoryStore outage, after a crash [long]", () => {
+		it("is recovered atomically after a crash by a load in Studio or during a MemoryStore outage [long]", () => {
 			for (const isStudio of [false, true])
 				for (const nth of [2, 3])
 					play(({ lobby, world, trade }) => {
@@ -98,7 +98,7 @@ export = () => {
 					});
 		});
 
-		it("takes back ProfileService's tags and cleared updates if it is cancelled", () =>
+		it("undoes SetMetaTag and ClearLockedUpdate if it is cancelled", () =>
 			play(({ lobby: { server }, ann }) =>
 				server.run(() => {
 					const store = createService(server.platform).GetProfileStore("Old", template());
@@ -123,12 +123,12 @@ export = () => {
 
 		for (const mode of ["scans", "no scans", "OnSave"])
 			for (const seed of $range(21, 24))
-				it(`neither copies nor loses a pet with ${mode}, in random play ${seed} [long]`, () =>
+				it(`neither duplicates nor loses a pet in random play with ${mode}, seed ${seed} [long]`, () =>
 					playRandomly(seed, mode));
 	});
 
-	describe("TradeAsync in trouble", () => {
-		it("leaves no record closed to ProfileStore once a sweep has cleared its crashed server [long]", () => {
+	describe("TradeAsync under faults", () => {
+		it("leaves no ActiveSession in either record once another server has cleaned up after a crash [long]", () => {
 			for (const nth of $range(1, 4))
 				play(({ lobby, world, trade }) => {
 					const { server } = lobby;
@@ -145,7 +145,7 @@ export = () => {
 				});
 		});
 
-		it("keeps a list's gap until the next load", () =>
+		it("preserves an array with a hole through a crash", () =>
 			play(({ lobby, world, bob, trade, sell }) => {
 				lobby.server.run(() =>
 					trade(() => {
@@ -158,7 +158,7 @@ export = () => {
 				same(canonical(new Lobby(world).start("b").Data.odd), canonical(bob.Data.odd), "the list");
 			}));
 
-		it("lets the partner back into the same server after it could not finish", () =>
+		it("lets the partner rejoin the same server within 5 s after a stolen lock left it unfinished", () =>
 			play(({ lobby, world, trade }) => {
 				world.faults.add({ service: "Messaging", effect: "failBefore" });
 				new Lobby(world).start("b", { Steal: true });
@@ -182,7 +182,7 @@ export = () => {
 					}));
 
 		for (const seconds of [3, 30])
-			it(`stores both halves if a trader hops in an outage of ${seconds} s [long]`, () =>
+			it(`stores both halves if a trader changes servers during an outage of ${seconds} s [long]`, () =>
 				play(({ lobby, world, ann, trade }) => {
 					const { server } = lobby;
 					world.faults.add({
@@ -198,8 +198,8 @@ export = () => {
 				}));
 	});
 
-	describe("Data that are a list", () => {
-		it("keep a message's id with its effect, wherever a crash comes [long]", () => {
+	describe("a drop-in profile whose Data is an array", () => {
+		it("applies a message exactly once, whichever write a crash follows [long]", () => {
 			const seen = new Set<string>();
 			for (const nth of $range(1, 3))
 				simulate({ seed: 1, profile: "live" }, (world) => {
@@ -233,7 +233,7 @@ export = () => {
 			same([...seen].sort().join("; "), "1: axe, gift; 2: axe, gift; 3: axe, gift", "outcomes");
 		});
 
-		it("are stored as a list by a save, a trade and the release [long]", () =>
+		it("is stored as an array by a save, a trade and the release [long]", () =>
 			play(({ lobby, world, ann, trade }) => {
 				const list = ["axe"];
 				const stored = () => canonical([lobby.stored().Data, lobby.stored().GlobalUpdates![1]]);
@@ -260,9 +260,9 @@ export = () => {
 			}));
 	});
 
-	describe("rule S28", () => {
+	describe("rule S28: MessageAsync", () => {
 		for (const when of ["online", "joining"])
-			it(`sends a message once whose answer is lost, to a player who is ${when}`, () =>
+			it(`delivers once to a player who is ${when}, although the response is lost`, () =>
 				play(({ lobby, world }) => {
 					const { server, store } = new Lobby(world);
 					let profile = when === "online" ? lobby.start("c") : undefined;
@@ -279,7 +279,7 @@ export = () => {
 				}));
 	});
 
-	describe("beside the original", () => {
+	describe("the drop-in compared with the original library", () => {
 		function compare(
 			title: string,
 			body: (world: World, open: () => ReturnType<typeof serverOn>) => unknown,
@@ -308,7 +308,7 @@ export = () => {
 			return math.ceil(seconds);
 		}
 
-		it("the original loads a trade two seconds later, with its user ids and odd values [long]", () =>
+		it("the original ProfileStore loads a trade's result 2 s later, with its user ids and special values [long]", () =>
 			play(({ lobby, world, ann, bob, trade, sell }) => {
 				lobby.server.run(() =>
 					trade(() => {
@@ -376,7 +376,7 @@ export = () => {
 			);
 
 		for (const weather of ["Studio", "MemoryStore", "both services", "crash"])
-			it(`ProfileService's player waits no longer: ${weather} [long]`, () => {
+			it(`ProfileService's load of a locked profile takes at most 3 s longer (obstacle: ${weather}) [long]`, () => {
 				const [wanted, got] = [true, false].map((isOriginal) => {
 					let seconds = 0;
 					simulate({ seed: 1, profile: "live", maxSeconds: 5000 }, (world) => {

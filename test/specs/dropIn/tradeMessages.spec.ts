@@ -78,7 +78,7 @@ function oldStore(world: World, kind: keyof typeof COMMITS | "ProfileStore") {
 
 export = () => {
 	describe("rule S31: a message inside TradeAsync", () => {
-		it("arrives once at a player on another server, and leaves nothing behind", () =>
+		it("reaches a player on another server exactly once, and leaves no marker or pending copy", () =>
 			play(({ lobby, world, ann }) => {
 				const other = new Lobby(world);
 				const cat = other.server.run(() => receive(other.store.StartSessionAsync("c")));
@@ -97,7 +97,7 @@ export = () => {
 			["a", "c"],
 			["c", "a"],
 		]) {
-			it(`is neither copied nor lost by a crash at any moment, if "${keys[0]}" is back first`, () => {
+			it(`is neither duplicated nor lost by a crash at any moment, if "${keys[0]}" loads first`, () => {
 				const seen = new Set<string>();
 				for (let seconds = 0; seconds < 3; seconds += 0.15) {
 					play(({ lobby, world, ann }) => {
@@ -132,7 +132,7 @@ export = () => {
 			}));
 
 		for (const effect of ["failBefore", "loseAnswer"] as const) {
-			it(`counts once while the recipient's writes ${effect}`, () =>
+			it(`is delivered exactly once after the recipient's writes have had the fault ${effect} for 100 s`, () =>
 				play(({ lobby, world, ann }) => {
 					const fault = world.faults.add({ service: "DataStore", key: "c", effect });
 					let answer: string | undefined;
@@ -153,7 +153,7 @@ export = () => {
 			"is followed by one of 0.3.0",
 			"is followed by one of 0.4.0",
 		]) {
-			it(`waits with its sender for a full record, and keeps the gift on top, if the server ${ending} [long]`, () =>
+			it(`is kept by its sender until a full recipient has room, without losing later edits, if the server ${ending} [long]`, () =>
 				playFull(({ lobby, world, ann, bob }, makeRoom) => {
 					let answer: string | undefined;
 					lobby.server.task.spawn(() => (answer = mail(lobby, ann)));
@@ -181,7 +181,7 @@ export = () => {
 				}));
 		}
 
-		it("is neither copied nor lost by a crash while it is put with its sender, or sent on [long]", () => {
+		it("is neither duplicated nor lost by a crash while it is kept in its sender's record or forwarded [long]", () => {
 			const seen = new Set<string>();
 			for (const seconds of $range(0.5, 6, 0.5)) {
 				playFull(({ lobby, world, ann }, makeRoom) => {
@@ -198,7 +198,7 @@ export = () => {
 			same(seen.size(), 2, "endings");
 		});
 
-		it("is refused while three wait with its sender [long]", () =>
+		it("makes the trade return too_large if the sender's record already keeps three undelivered messages [long]", () =>
 			playFull(({ lobby, ann }) => {
 				for (const _ of $range(1, 3)) ann.Data.pets.push({ ...ann.Data.pets[0] });
 				const answers = [1, 2, 3, 4].map(() => lobby.server.run(() => mail(lobby, ann)));
@@ -206,7 +206,7 @@ export = () => {
 				same(ann.Data.pets.size(), 1, "pets");
 			}));
 
-		it("causes no critical state while it waits, and leaves its recipient the quota to join [long]", () =>
+		it("causes no OnError while it is retried for a full record, and does not keep its recipient from loading [long]", () =>
 			playFull(({ lobby, world, ann }) => {
 				for (const _ of $range(1, 2)) ann.Data.pets.push({ ...ann.Data.pets[0] });
 				for (const _ of $range(1, 3)) lobby.server.run(() => mail(lobby, ann));
@@ -216,7 +216,7 @@ export = () => {
 				same([...lobby.errors, ...other.errors].join(), "", "errors");
 			}));
 
-		it("does not wait with its sender too if it may have landed", () =>
+		it("is not duplicated if its response is lost and its retries are rejected", () =>
 			play(({ lobby, world, ann }) => {
 				const where = { service: "DataStore", server: lobby.server, key: "c" } as const;
 				const message = "DataStoreService: OperationNotAllowed: Data Store operations blocked.";
@@ -226,7 +226,7 @@ export = () => {
 				same((owners(world, ["c"]) + owners(world, ["a"])).size(), 1, "pets");
 			}));
 
-		it("does not hold the trade while its recipient's key is throttled", () =>
+		it("does not keep the trade from committing while its recipient's key is throttled", () =>
 			play(({ lobby, world, ann }) => {
 				const fault = world.faults.add({ service: "DataStore", key: "c", effect: "throttle" });
 				lobby.server.task.spawn(() => mail(lobby, ann));
@@ -236,7 +236,7 @@ export = () => {
 				same(owners(world), "c", "the owners");
 			}));
 
-		it("is not stored by a late write once it waits with its sender [long]", () =>
+		it("is not duplicated by a delayed write after it was kept in its sender's record [long]", () =>
 			playFull(({ lobby, world, ann }, makeRoom) => {
 				const late = { effect: "delay", stage: "arrive", seconds: 200, until: world.now() + 2 } as const;
 				world.faults.add({ service: "DataStore", server: lobby.server, key: "c", ...late });
@@ -251,7 +251,7 @@ export = () => {
 				same(owners(world), "c", "the owners");
 			}));
 
-		it("gives a stuck trade no redo record, which would store the payment without it", () =>
+		it("prevents a redo record for its stuck trade, so a crash leaves the item with the sender", () =>
 			play(({ lobby, world, ann }) => {
 				world.wait(20);
 				world.faults.add({ service: "DataStore", server: lobby.server, key: "c", effect: "loseAnswer" });
@@ -261,7 +261,7 @@ export = () => {
 				same(owners(world), "a", "the owners");
 			}));
 
-		it("reaches a participant who leaves meanwhile, and keeps its order", () =>
+		it("reaches a participant who leaves during the trade, in the order sent", () =>
 			play(({ lobby, world, ann, bob }) => {
 				const { store, server } = lobby;
 				server.task.spawn(() =>
@@ -273,7 +273,7 @@ export = () => {
 				same(back.Data.pets.map(({ level }) => level).join(), "1, 2", "levels");
 			}));
 
-		it("is taken back after an hour if its trade was never decided", () =>
+		it("is removed from the recipient's record after an hour if its trade was never decided", () =>
 			play(({ lobby, world, ann }) => {
 				world.faults.add({ service: "DataStore", server: lobby.server, key: "a", effect: "failBefore" });
 				lobby.server.task.spawn(() => mail(lobby, ann));
@@ -294,7 +294,7 @@ export = () => {
 					same(`${Data.coins} ${Data.pets.size()}`, "0 1", "coins and pets");
 				}));
 
-			it(`outlasts a session on a server of ${kind}, if the sender has crashed after the decision`, () =>
+			it(`is delivered once if the sender crashes after the commit and the recipient next plays on ${kind}`, () =>
 				play(({ lobby, world, ann }) => {
 					lobby.server.task.spawn(() => mail(lobby, ann));
 					world.waitUntil(() => lobby.stored("c")?.CKBound !== undefined, 5);
@@ -311,7 +311,7 @@ export = () => {
 				}));
 		}
 
-		it("works for ProfileService's global updates", () =>
+		it("is sent by ProfileService's GlobalUpdateProfileAsync only if the trade commits", () =>
 			play(({ lobby: { server } }) => {
 				const store = server.run(() => createService(server.platform).GetProfileStore("Service", template()));
 				const sender = server.run(() => store.LoadProfileAsync("s"))!;
@@ -328,7 +328,7 @@ export = () => {
 				same(active.map(([id, data]) => `${id} ${data.Type}`).join(), "1 true", "updates");
 			}));
 
-		it("works in Mock", () =>
+		it("is sent on the Mock store only if the trade commits", () =>
 			play(({ lobby: { server, store } }) => {
 				const { Mock } = store;
 				const sender = server.run(() => Mock.StartSessionAsync("s"));
@@ -338,7 +338,7 @@ export = () => {
 			}));
 	});
 
-	it("rule E11: a try that has timed out finds room while the next one's refusal is on its way [long]", () =>
+	it("rule E11: a trade's message arrives once if its timed-out write arrives while a retry reports a full record [long]", () =>
 		playFull(({ lobby, world, ann }, makeRoom) => {
 			const { server } = lobby;
 			const slow = {

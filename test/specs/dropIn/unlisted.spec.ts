@@ -7,7 +7,7 @@ import { template } from "./programs";
 export = () => {
 	describe("rule E24: a session that ends in the function of TradeAsync", () => {
 		for (const isListed of [true, false]) {
-			it(`keeps what OnLastSave writes, and nothing of a cancelled trade: ${isListed ? "listed" : "unlisted"}`, () =>
+			it(`saves OnLastSave's change but nothing of the cancelled trade, if it is ${isListed ? "passed" : "not passed"} to the call`, () =>
 				play(({ lobby, ann, bob, sell }) => {
 					bob.OnLastSave.Connect(() => (bob.Data.coins += 1));
 					const again = lobby.server.run(() => {
@@ -22,7 +22,7 @@ export = () => {
 				}));
 		}
 
-		it("is undone after ProfileService's Release too", () =>
+		it("saves nothing of the cancelled trade after ProfileService's Release", () =>
 			play(({ lobby: { server }, ann, trade }) => {
 				const store = server.run(() => createService(server.platform).GetProfileStore("Service", template()));
 				const load = () => server.run(() => store.LoadProfileAsync("c"))!;
@@ -38,7 +38,7 @@ export = () => {
 			}));
 	});
 
-	it("rule E24: a change of an ended profile stops TradeAsync, although the game has kept only one of its tables", () =>
+	it("rule E24: TradeAsync returns ended if its function changes a table that the game kept from an ended profile", () =>
 		play(({ lobby, world, ann, trade }) => {
 			const pets = lobby.server.run(() => {
 				const cat = lobby.store.StartSessionAsync("c");
@@ -55,8 +55,8 @@ export = () => {
 			same(textOf(ann), "0/1", "the data");
 		}));
 
-	describe("TradeAsync is not stopped", () => {
-		it("by an ended profile that shares a table with an open one", () =>
+	describe("TradeAsync still commits", () => {
+		it("if it changes a table that an active profile shares with an ended one", () =>
 			play(({ lobby, world, bob, trade }) => {
 				const slot = lobby.start("c");
 				bob.Data.pets = slot.Data.pets;
@@ -71,7 +71,7 @@ export = () => {
 				same(`${loaded(world)} ${slot.IsActive()}`, `${AFTER} false`, "stored");
 			}));
 
-		it("by an unstorable value that an unlisted profile had before", () =>
+		it("if it changes a profile that it was not given and that already had an unstorable value", () =>
 			play(({ lobby, ann, bob, sell }) => {
 				bob.OnSave.Connect(() => {});
 				rawset(bob.Data, "callback", print);

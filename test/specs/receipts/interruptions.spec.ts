@@ -64,10 +64,10 @@ const HITS: ReadonlyArray<readonly [string, ReadonlyArray<Omit<Fault, "service">
 
 // `receipts`, every interruption: PurchaseGranted only for what is stored, and in the end granted once.
 export = () => {
-	describe("the grant's one write", () => {
+	describe("a purchase is granted exactly once", () => {
 		for (const [how, faults, first] of HITS) {
 			for (const hops of [false, true]) {
-				it(`${how}${hops ? ", and the player hops at once" : ""}: granted once`, () => {
+				it(`if its write ${how}${hops ? ", and the player changes servers immediately" : ""}`, () => {
 					openShop((shop, world, { player }) => {
 						for (const fault of faults) shop.fault({ op: "UpdateAsync", ...fault });
 						const asked = shop.ask();
@@ -86,9 +86,9 @@ export = () => {
 		}
 	});
 
-	describe("its server crashes", () => {
+	describe("a purchase is granted exactly once if the server crashes", () => {
 		for (const effect of ["crashBefore", "crashAfter"] as const) {
-			it(`right ${effect === "crashBefore" ? "before" : "after"} the write lands: granted once, on the next server`, () => {
+			it(`right ${effect === "crashBefore" ? "before" : "after"} its write is applied`, () => {
 				openShop((shop, world, { player }) => {
 					shop.fault({ durableOnly: true, effect });
 					const asked = shop.ask();
@@ -101,7 +101,7 @@ export = () => {
 		}
 
 		for (let step = 1; step <= 12; step++) {
-			it(`before its ${step}. step from the question on: granted once`, () => {
+			it(`at step ${step} of processing the receipt`, () => {
 				openShop((shop, world, { player }) => {
 					shop.server.crashAtStep(step);
 					shop.ask();
@@ -113,7 +113,7 @@ export = () => {
 		}
 	});
 
-	describe("its server closes while the write is on its way", () => {
+	describe("a purchase is granted exactly once if the server shuts down during its write", () => {
 		for (const order of [
 			"removingFirst",
 			"closeFirst",
@@ -121,7 +121,7 @@ export = () => {
 			"interleaved",
 		] as ReadonlyArray<ShutdownOrder>) {
 			for (const effect of ["loseAnswer", "failBefore", "landLate", "delay"] as const) {
-				it(`${order}, ${effect}: granted once`, () => {
+				it(`with the shutdown order ${order} and the fault ${effect}`, () => {
 					openShop((shop, world, { player }) => {
 						shop.fault({ op: "UpdateAsync", effect, count: 2, seconds: 12 });
 						const asked = shop.ask();
@@ -135,9 +135,9 @@ export = () => {
 		}
 	});
 
-	describe("two servers are asked", () => {
+	describe("a purchase is granted exactly once if two servers get its receipt", () => {
 		for (const apart of [0, 0.2, 0.5, 1, 3]) {
-			it(`while the player hops from one to the other, ${apart} s apart: granted once`, () => {
+			it(`${apart} s apart, while the player moves from one to the other`, () => {
 				openShop((shop, world, { player }) => {
 					const other = new Shop(world).attach();
 					world.wait(SETTLE_SECONDS);
@@ -156,7 +156,7 @@ export = () => {
 			});
 		}
 
-		it("ten times each, while a rejoin goes to and fro: granted once", () => {
+		it("repeatedly, while the player moves between them ten times", () => {
 			openShop((shop, world, { player }) => {
 				const other = new Shop(world).attach();
 				world.wait(SETTLE_SECONDS);
@@ -178,7 +178,7 @@ export = () => {
 			});
 		});
 
-		it("the first one's lock is taken while its write is late: one of them has granted it, and both answers are true", () => {
+		it("and the second takes the lock while the first is frozen during its write; both return PurchaseGranted", () => {
 			for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
 				openShop((shop, world, { player, profile: opened }) => {
 					const profile = opened;
@@ -206,7 +206,7 @@ export = () => {
 					expect(other.coins()).to.equal(START + 1 + PACK);
 					shop.server.resume();
 					world.waitUntil(() => asked.answer !== undefined, 400);
-					// Granted it is, whoever did it; but its own session is over, and says so.
+					// The purchase is granted, by either server, but the first session has ended and its save fails.
 					expect(asked.answer).to.equal("granted");
 					expect(saved!.success).to.equal(false);
 					expect(profile.active).to.equal(false);

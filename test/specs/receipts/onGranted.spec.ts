@@ -15,7 +15,7 @@ function listen(lobby: Game) {
 const ONCE = `7 P1 ${START + PACK}`;
 
 export = () => {
-	it("runs once, after the purchase is stored, however often and wherever Roblox asks", () => {
+	it("onGranted runs once, after the purchase is stored, however often and on whichever server Roblox retries", () => {
 		openShop((shop, world, { player }) => {
 			const { heard, ask } = listen(shop);
 			for (const seconds of [0, 5, 5]) {
@@ -35,7 +35,7 @@ export = () => {
 	});
 
 	for (const asksAgain of [false, true]) {
-		it(`runs once if the outcome is known only after an outage${asksAgain ? ", while Roblox asks again" : ""}`, () => {
+		it(`onGranted runs once if the purchase is stored only after an outage${asksAgain ? ", while Roblox retries the receipt" : ""}`, () => {
 			openShop((shop, world) => {
 				const { heard, ask } = listen(shop);
 				const outage = shop.fault({ effect: "failBefore" });
@@ -51,7 +51,7 @@ export = () => {
 		});
 	}
 
-	it("may yield or throw without changing the answer, and does not run for a rejected purchase", () => {
+	it("onGranted may yield or throw without changing the decision, and does not run for a rejected purchase", () => {
 		openShop((shop, world) => {
 			const onGranted = (): void => {
 				shop.server.task.wait(30);
@@ -70,7 +70,7 @@ export = () => {
 		});
 	});
 
-	it("rejects a wrong option", () => {
+	it("receipts and boundReceipts throw for an invalid or unknown option", () => {
 		openShop(({ driver }) => {
 			thrownBy(() => receipts(driver, PACKS, { onGranted: 5 as never }), "onGranted.spec", '"onGranted" must be');
 			thrownBy(() => boundReceipts(driver, PACKS, { ongranted: print } as never), "onGranted.spec", "no option");
@@ -78,7 +78,7 @@ export = () => {
 	});
 
 	for (const others of [3, 4]) {
-		it(`a product that edits ${others} other profiles is atomic, and ${others > 3 ? "warns" : "is silent"}`, () => {
+		it(`a product that edits ${others} other profiles changes them all, and ${others > 3 ? "warns with wide_purchase" : "does not warn"}`, () => {
 			openShop((shop) => {
 				const profiles = new Array<number>(others, 0).map((_, index) => shop.join(100 + index).profile);
 				const bonus = editing<{ coins: number }, ReceiptInfo>(() =>

@@ -15,7 +15,7 @@ function expectWarned(shop: Shop, ...parts: Array<string>): void {
 // `receipts`: PurchaseGranted only for what is stored, every purchase granted exactly once.
 export = () => {
 	describe("a purchase that is granted", () => {
-		it("is one write that holds the data and the purchase's id, together with what was unsaved", () => {
+		it("takes one write, which stores the goods, the purchase id and earlier unsaved changes", () => {
 			openShop((shop, world, { profile }) => {
 				shop.set(profile, 30);
 				const since = world.now();
@@ -28,7 +28,7 @@ export = () => {
 			});
 		});
 
-		it("is granted once however often Roblox asks, one after the other, with one write in all", () => {
+		it("is applied and written only once if Roblox sends its receipt ten times in a row", () => {
 			openShop((shop, world) => {
 				const since = world.now();
 				for (let time = 0; time < 10; time++) expect(shop.answer()).to.equal("granted");
@@ -37,7 +37,7 @@ export = () => {
 			});
 		});
 
-		it("is granted once however often Roblox asks at the same time", () => {
+		it("is applied and written only once if Roblox sends its receipt ten times concurrently", () => {
 			openShop((shop, world) => {
 				const since = world.now();
 				const asked = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map(() => shop.ask());
@@ -48,7 +48,7 @@ export = () => {
 			});
 		});
 
-		it("is told apart from other purchases of the same product, asked at the same time", () => {
+		it("is not confused with concurrent purchases of the same product", () => {
 			openShop((shop, world) => {
 				const asked = ["P1", "P2", "P3", "P1", "P2", "P3"].map((purchase) => shop.ask(receiptOf(purchase)));
 				world.waitUntil(() => asked.every(({ answer }) => answer !== undefined));
@@ -57,7 +57,7 @@ export = () => {
 			});
 		});
 
-		it("is stamped even where the handler changes nothing, so that it can give nothing later", () => {
+		it("has its id stored even if the handler changes nothing, so that a retry grants nothing", () => {
 			let owns = true;
 			openShop(
 				(shop, world) => {
@@ -89,7 +89,7 @@ export = () => {
 			);
 		});
 
-		it("fires onChanged, and is the base of the next update", () => {
+		it("fires onChanged, and an update made while it is being saved builds on it", () => {
 			openShop((shop, world, { profile }) => {
 				const changes = new Array<number>();
 				profile.onChanged.connect((data) => changes.push(data.coins));
@@ -102,8 +102,8 @@ export = () => {
 		});
 	});
 
-	describe("the buyer's profile", () => {
-		it("is waited for while it loads", () => {
+	describe("a purchase, depending on the state of the buyer's profile", () => {
+		it("waits for a profile that is still loading, and is then granted", () => {
 			simulate({ seed: 1 }, (world) => {
 				const shop = new Shop(world).attach();
 				world.faults.add({ service: "DataStore", key: KEY, effect: "delay", seconds: 8, count: 1 });
@@ -117,7 +117,7 @@ export = () => {
 			});
 		});
 
-		it("is waited for as long as it loads", () => {
+		it("is granted even if an outage delays the profile's load by 100 s", () => {
 			simulate({ seed: 1 }, (world) => {
 				const shop = new Shop(world, { driver: { lockWaitSeconds: 300 } }).attach();
 				world.faults.add({ service: "DataStore", key: KEY, effect: "failBefore", until: 100 });
@@ -127,7 +127,7 @@ export = () => {
 			});
 		});
 
-		it("cannot be loaded: not granted, nothing written", () => {
+		it("is not granted, and writes nothing, if the profile fails to load", () => {
 			simulate({ seed: 1 }, (world) => {
 				const shop = new Shop(world).attach();
 				world.store("PlayerData").set(KEY, "no record");
@@ -137,7 +137,7 @@ export = () => {
 			});
 		});
 
-		it("is not here, never was or no more: not granted, and nobody is warned", () => {
+		it("is not granted, and causes no warning, if the buyer is not on the server", () => {
 			openShop((shop, world, { player }) => {
 				expect(shop.answer(receiptOf("P1", { PlayerId: 8 }))).to.equal("not yet");
 				shop.server.leave(player);
@@ -150,7 +150,7 @@ export = () => {
 			});
 		});
 
-		it("is released for a teleport: not granted; taken back: granted", () => {
+		it("is not granted after releaseForTeleport, but is after reacquire", () => {
 			openShop((shop, _, { player, profile }) => {
 				shop.run(() => shop.driver.releaseForTeleport(player)).unwrap();
 				expect(shop.answer()).to.equal("not yet");
@@ -161,7 +161,7 @@ export = () => {
 			});
 		});
 
-		it("goes on with a rejoin on the same server: the newest Player instance counts", () => {
+		it("is granted after the buyer rejoins the same server as a new Player instance", () => {
 			openShop((shop, world) => {
 				const again = shop.server.join(USER);
 				expect(shop.wait(again).success).to.equal(true);
@@ -171,7 +171,7 @@ export = () => {
 			});
 		});
 
-		it("is still loading for an older Player instance when the user rejoins: the newest one is waited for", () => {
+		it("is granted if the buyer rejoins while the first load is still running", () => {
 			simulate({ seed: 1 }, (world) => {
 				const shop = new Shop(world).attach();
 				world.faults.add({ service: "DataStore", key: KEY, effect: "delay", seconds: 4, count: 1 });
@@ -183,7 +183,7 @@ export = () => {
 			});
 		});
 
-		it("is in a trade: granted after it, on the data that the trade leaves", () => {
+		it("waits for the buyer's running trade, and is applied to its result", () => {
 			openShop((shop, world, { profile }) => {
 				const other = shop.join(8).profile;
 				shop.server.spawn(() =>
@@ -197,7 +197,7 @@ export = () => {
 			});
 		});
 
-		it("is in a trade that lasts: granted when it is over, without another call", () => {
+		it("waits 100 s for a profile in another commit, and is then granted without a retry by Roblox", () => {
 			openShop((shop, world, { profile }) => {
 				const open = coreOf(profile);
 				open.commits.reserve();
@@ -211,7 +211,7 @@ export = () => {
 			});
 		});
 
-		it("is being saved: granted after that, so that neither write passes the other", () => {
+		it("waits for a save in flight, and is then granted", () => {
 			openShop((shop, world, { profile }) => {
 				shop.fault({ op: "UpdateAsync", effect: "delay", seconds: 4.5, count: 1 });
 				shop.set(profile, 30);
@@ -227,7 +227,7 @@ export = () => {
 			});
 		});
 
-		it("is blocked by a trade whose outcome is open: not granted; after the next load, granted once", () => {
+		it("is not granted while an undecided trade blocks the profile, and is granted once after the next load", () => {
 			openShop((shop, world, { profile }) => {
 				const other = shop.join(8).profile;
 				// From the decision on.
@@ -249,7 +249,7 @@ export = () => {
 			});
 		});
 
-		it("belongs to a server that closes: stored and granted before the lock is given up", () => {
+		it("is stored and granted before the release if the server shuts down", () => {
 			openShop((shop) => {
 				const asked = shop.ask();
 				shop.server.shutdown();
@@ -260,7 +260,7 @@ export = () => {
 		});
 	});
 
-	describe("a handler", () => {
+	describe("a product's handler", () => {
 		const failing: ReadonlyArray<readonly [string, (data: Coins) => Coins, string]> = [
 			["throws", () => error("no such sword"), "no such sword"],
 			[
@@ -275,7 +275,7 @@ export = () => {
 			["returns nothing", () => undefined as unknown as Coins, "invalid data for"],
 		];
 		for (const [what, handler, why] of failing) {
-			it(`that ${what}: not granted, nothing changed or written, and the profile goes on`, () => {
+			it(`that ${what} grants and writes nothing and warns, and a later retry can succeed`, () => {
 				let isMended = false;
 				openShop(
 					(shop, world, { profile }) => {
@@ -295,7 +295,7 @@ export = () => {
 			});
 		}
 
-		it("that is missing for a product: not granted, and the product is named", () => {
+		it("that is missing leaves the purchase ungranted, with a warning that names the product", () => {
 			openShop((shop) => {
 				expect(shop.answer(receiptOf("P1", { ProductId: 502 }))).to.equal("not yet");
 				expectWarned(shop, "502");
@@ -314,7 +314,7 @@ export = () => {
 	});
 
 	describe("boundReceipts", () => {
-		it("answers with a ReceiptDecision, and knows what ProcessReceipt has granted", () => {
+		it("returns a ReceiptDecision, and does not grant again what ProcessReceipt has granted", () => {
 			openShop((shop) => {
 				const decide = (receipt: ReceiptInfo) => shop.run(() => boundReceipts(shop.driver, PACKS)(receipt));
 				shop.answer(receiptOf("P1"));
@@ -338,8 +338,8 @@ export = () => {
 		});
 	});
 
-	describe("misuse", () => {
-		it("of receipts throws, and names what is wrong", () => {
+	describe("misuse of receipts", () => {
+		it("an invalid product table throws an error that names the mistake", () => {
 			simulate({ seed: 1 }, (world) => {
 				const { driver } = new Game(world).attach();
 				thrownBy(() => receipts(driver, undefined as never), "a function for each product id");
@@ -348,7 +348,7 @@ export = () => {
 			});
 		});
 
-		it("of an id that no record could keep, or before attach: not granted, told, and nothing thrown", () => {
+		it("a receipt before attach, or with an empty or overlong purchase id, is not granted and warns instead of throwing", () => {
 			simulate({ seed: 1 }, (world) => {
 				const shop = new Shop(world);
 				shop.server.join(USER);
@@ -361,8 +361,8 @@ export = () => {
 		});
 	});
 
-	describe("the list of ids", () => {
-		it("stays current where an operator puts older data back: the purchase is not given again [long]", () => {
+	describe("a record's list of purchase ids", () => {
+		it("survives restoreAt, so that a purchase is not granted again [long]", () => {
 			openShop((shop, world, { player }) => {
 				// The last version of the hour before is kept.
 				world.wait(3700 - world.now());
@@ -379,7 +379,7 @@ export = () => {
 			});
 		});
 
-		it("is kept by a trade that another server finishes", () => {
+		it("survives another server's recovery of a trade after a crash", () => {
 			openShop((shop, world, { player, profile }) => {
 				const other = shop.join(8).profile;
 				expect(shop.answer()).to.equal("granted");
