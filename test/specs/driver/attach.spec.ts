@@ -6,7 +6,7 @@ import { expectText, failureOf, thrownBy } from "../assertions";
 import { Coins, Game, KEY, lockedRecord, play, playWith, STORE } from "../game";
 
 export = () => {
-	describe("attach binds PlayerAdded and players already there", () => {
+	describe("driver.attach", () => {
 		it("loads the players who joined before attach, and those after", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const early = lobby.server.join(7);
@@ -22,7 +22,7 @@ export = () => {
 		});
 
 		for (const deferredSignals of [false, true]) {
-			it(`loads a player once who is both listed and announced (deferred signals: ${deferredSignals})`, () => {
+			it(`loads a player only once who is in GetPlayers and also fires PlayerAdded (deferred signals: ${deferredSignals})`, () => {
 				playWith({ attach: false, switches: { deferredSignals } }, (lobby, world) => {
 					const player = lobby.run(() => {
 						const joined = lobby.server.join(7);
@@ -37,7 +37,7 @@ export = () => {
 				});
 			});
 
-			it(`a player who is gone again before PlayerAdded is heard costs nothing (deferred: ${deferredSignals})`, () => {
+			it(`leaves no profile or lock for a player who joins and leaves in one frame (deferred signals: ${deferredSignals})`, () => {
 				playWith({ switches: { deferredSignals } }, (lobby, world) => {
 					lobby.run(() => lobby.server.leave(lobby.server.join(7)));
 					world.wait(30);
@@ -58,7 +58,7 @@ export = () => {
 			});
 		});
 
-		it("two drivers of one name on a server are refused at construction, on two servers and by other names not", () => {
+		it("a second driver with the same name throws on the same server, but not on another server", () => {
 			play((lobby, world) => {
 				thrownBy(() => lobby.run(() => lobby.newDriver()), STORE, "already");
 				lobby.run(() => lobby.newDriver({ name: "Other" }));
@@ -66,7 +66,7 @@ export = () => {
 			});
 		});
 
-		it("a construction that is refused for its options leaves the name free", () => {
+		it("a driver whose constructor throws for invalid options does not reserve its name", () => {
 			play((lobby) => {
 				const wrong = { name: "Other", autosaveSeconds: -1 };
 				thrownBy(() => lobby.run(() => lobby.newDriver(wrong)));
@@ -75,7 +75,7 @@ export = () => {
 		});
 	});
 
-	describe("PlayerRemoving releases", () => {
+	describe("when a player leaves", () => {
 		it("the profile is saved and released, and inactive at once", () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join(7);
@@ -89,7 +89,7 @@ export = () => {
 			});
 		});
 
-		it("a player who left while loading: the profile is released at once, and nobody is kicked", () => {
+		it("during the load, the lock is released without onReady, onLoadFailed or a kick", () => {
 			for (const deferredSignals of [false, true]) {
 				playWith({ switches: { deferredSignals } }, (lobby, world) => {
 					const slow = lobby.fault({ effect: "delay", seconds: 4 });
@@ -106,7 +106,7 @@ export = () => {
 			}
 		});
 
-		it("one who left while waiting for another server's lock takes no lock and makes no further call", () => {
+		it("while the load waits for another server's lock, it takes no lock and makes no further request", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, lockedRecord(3));
 				const player = lobby.server.join(7);
@@ -122,7 +122,7 @@ export = () => {
 	});
 
 	describe("waitForProfile and profileOf", () => {
-		it("answers when the profile is ready, to all who wait, and at once afterwards", () => {
+		it("waitForProfile returns the profile to every waiting caller, and profileOf returns it once it is loaded", () => {
 			play((lobby) => {
 				const player = lobby.server.join(7);
 				const answers = new Array<Result<Profile<Coins>>>();
@@ -138,7 +138,7 @@ export = () => {
 			});
 		});
 
-		it("answers with the load's error when the load fails", () => {
+		it("waitForProfile returns the load's error if the load fails", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, { Foreign: 1 });
 				const player = lobby.server.join(7);
@@ -147,7 +147,7 @@ export = () => {
 			});
 		});
 
-		it("answers player_left when the player leaves while it loads, and to those who ask afterwards", () => {
+		it("waitForProfile returns player_left to waiting and later callers if the player leaves during the load", () => {
 			play((lobby, world) => {
 				lobby.fault({ effect: "delay", seconds: 5 });
 				const player = lobby.server.join(7);
@@ -163,7 +163,7 @@ export = () => {
 			});
 		});
 
-		it("throws before attach, and so does profileOf", () => {
+		it("both throw before attach", () => {
 			playWith({ attach: false }, (lobby) => {
 				const player = lobby.server.join(7);
 				thrownBy(() => lobby.wait(player), "attach", STORE);
@@ -171,7 +171,7 @@ export = () => {
 			});
 		});
 
-		it("after close it answers profile_closed to a player who is here, not that the player left", () => {
+		it("waitForProfile returns profile_closed for a player who joins after driver.close", () => {
 			play((lobby) => {
 				lobby.run(() => lobby.driver.close());
 				const player = lobby.server.join(7);
@@ -179,7 +179,7 @@ export = () => {
 			});
 		});
 
-		it("after the game itself released the profile it answers released, not a dead profile", () => {
+		it("waitForProfile returns released, and profileOf nil, after the game has released the profile", () => {
 			play((lobby) => {
 				const { player, profile } = lobby.join(7);
 				lobby.release(profile).unwrap();
@@ -189,8 +189,8 @@ export = () => {
 		});
 	});
 
-	describe("a load that fails kicks, with a message by reason, once", () => {
-		it("a foreign lock: what to do, after onLoadFailed, with the holder", () => {
+	describe("a player whose load fails", () => {
+		it("is kicked and asked to rejoin if another server has the lock, and onLoadFailed gets the holder", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, lockedRecord(3));
 				const player = lobby.server.join(7);
@@ -206,7 +206,7 @@ export = () => {
 			});
 		});
 
-		it("anything else: another message", () => {
+		it("is kicked and asked to tell the developers if the record is invalid", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, "text");
 				lobby.wait(lobby.server.join(7));
@@ -216,7 +216,7 @@ export = () => {
 			});
 		});
 
-		it("onSessionEnd replaces the kick and hears player, typed reason and the default message", () => {
+		it("is not kicked if onSessionEnd is set, which receives the player, the reason and the default message", () => {
 			const ends = new Array<{ readonly player: Player; readonly reason: string; readonly message: string }>();
 			playWith(
 				{
@@ -247,7 +247,7 @@ export = () => {
 			);
 		});
 
-		it("an onSessionEnd that throws or yields holds up nobody", () => {
+		it("does not block other players' loads if onSessionEnd throws or yields", () => {
 			playWith(
 				{
 					driver: {
@@ -268,7 +268,7 @@ export = () => {
 			);
 		});
 
-		it("rule 2.6: one session end, one kick, the first cause wins, also over two drivers", () => {
+		it("rule 2.6: is kicked once, with the first failure's message, even if two drivers fail", () => {
 			play((lobby, world) => {
 				const inventory = lobby.another("Inventory").attach();
 				world.store(STORE).set(KEY, 1);
@@ -282,7 +282,7 @@ export = () => {
 			});
 		});
 
-		it("rule 2.6: the game's own handler is told once, over two drivers", () => {
+		it("rule 2.6: causes one onSessionEnd call, even if two drivers fail", () => {
 			play((lobby, world) => {
 				const ends = new Array<string>();
 				const told = lobby.run(() =>
@@ -299,7 +299,7 @@ export = () => {
 			});
 		});
 
-		it("a kicked player of two drivers: what the other one loaded is saved and released", () => {
+		it("in one driver has the other driver's profile saved and released", () => {
 			play((lobby, world) => {
 				const inventory = lobby.another("Inventory").attach();
 				world.store(STORE).set(KEY, lockedRecord(1));
@@ -314,15 +314,15 @@ export = () => {
 		});
 	});
 
-	describe("the option key", () => {
-		it("names the record, default Player_<UserId>", () => {
+	describe("the driver's key option", () => {
+		it("sets the DataStore key of a player's record", () => {
 			playWith({ driver: { key: (player) => `slot-${player.UserId}` } }, (lobby) => {
 				expect(lobby.join(7).profile.key).to.equal("slot-7");
 				expect(lobby.record("slot-7")).to.be.ok();
 			});
 		});
 
-		it("two players of one key: the first keeps the profile, the second is refused; neither ends the other's session", () => {
+		it("if it maps two players to one key, the first keeps the profile and the second is kicked with already_loaded", () => {
 			playWith({ driver: { key: () => "team" } }, (lobby, world) => {
 				const first = lobby.join(7);
 				lobby.set(first.profile, 5);
@@ -339,7 +339,7 @@ export = () => {
 			});
 		});
 
-		it("two players of one key at once: one is in, the other is told, nobody is left without an answer", () => {
+		it("if two players with one key load concurrently, the first succeeds and the second gets already_loaded", () => {
 			playWith({ driver: { key: () => "team" } }, (lobby, world) => {
 				const slow = lobby.fault({ effect: "delay", seconds: 3 });
 				const first = lobby.server.join(7);
@@ -363,7 +363,7 @@ export = () => {
 			["gives 51 bytes", () => string.rep("x", 51)],
 			["gives a reserved key", () => "CKTxn_1"],
 		] as ReadonlyArray<[string, () => string]>) {
-			it(`one that ${what}: the load fails with invalid_key, the player is kicked, nothing is read or written`, () => {
+			it(`a function that ${what} fails the load with invalid_key and kicks the player, without any request`, () => {
 				playWith({ driver: { key } }, (lobby, world) => {
 					const seven = lobby.server.join(7);
 					const eight = lobby.server.join(8);
@@ -377,8 +377,8 @@ export = () => {
 		}
 	});
 
-	describe("kernel is what a game framework hands in", () => {
-		it("its scheduler runs autosave, its sessions end players", () => {
+	describe("autosave scheduling, and attach with a custom Kernel", () => {
+		it("the driver uses the kernel's scheduler for heartbeats and autosaves, and its sessions for kicks", () => {
 			playWith({ attach: false, driver: { autosaveSeconds: 60 } }, (lobby, world) => {
 				const jobs = new Array<JobOptions>();
 				const finished = new Array<Player>();

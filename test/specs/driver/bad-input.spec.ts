@@ -74,7 +74,7 @@ function manyTexts(): object {
 export = () => {
 	describe("an unstorable value never enters the profile, where it would fail every later save", () => {
 		for (const [what, value, path] of BAD) {
-			it(`${what}: invalid_data with store, key and path; nothing written, the profile keeps its data and stays usable`, () => {
+			it(`update returns invalid_data with the store, key and path for ${what}, and the profile stays unchanged and usable`, () => {
 				scene((profile, lobby, world) => {
 					update(lobby, profile, () => ({ coins: 1 })).unwrap();
 					const before = profile.data;
@@ -97,7 +97,7 @@ export = () => {
 			});
 		}
 
-		it("data that are no table: nothing, a number, a text", () => {
+		it("update returns invalid_data if its function returns nil, a number, a string or a boolean", () => {
 			scene((profile, lobby) => {
 				for (const bad of [undefined, 5, "x", true]) {
 					const cause = failureOf(update(lobby, profile, () => bad as unknown as Data));
@@ -108,7 +108,7 @@ export = () => {
 			});
 		});
 
-		it("a stored record that holds such data is refused on load, with the lock given back", () => {
+		it("a load returns invalid_data and releases the lock if the stored data is nested too deeply", () => {
 			simulate({ seed: 1 }, (world) => {
 				const lobby = new Game<Data>(world);
 				world
@@ -123,8 +123,8 @@ export = () => {
 		});
 	});
 
-	describe("the profile keeps its last good data: functions given to update", () => {
-		it("one that throws: its error comes through with its own text, nothing is changed", () => {
+	describe("profile.update", () => {
+		it("rethrows its function's error and changes nothing", () => {
 			scene((profile, lobby) => {
 				thrownBy(() => update(lobby, profile, () => error("spec: no deal")), "spec: no deal");
 				expect(profile.data.coins).to.equal(0);
@@ -132,7 +132,7 @@ export = () => {
 			});
 		});
 
-		it("one that yields, or calls update itself, throws with nothing changed", () => {
+		it("throws and changes nothing if its function yields or calls update", () => {
 			scene((profile, lobby, world) => {
 				thrownBy(
 					() =>
@@ -156,7 +156,7 @@ export = () => {
 			});
 		});
 
-		it("one that changes the frozen data in place throws", () => {
+		it("throws if its function modifies the frozen data in place", () => {
 			scene((profile, lobby) => {
 				thrownBy(() =>
 					update(lobby, profile, (data) => {
@@ -168,7 +168,7 @@ export = () => {
 			});
 		});
 
-		it("one that lets the profile be released answers released, and what was stored is what it was", () => {
+		it("returns released and changes nothing if its function releases the profile", () => {
 			scene((profile, lobby, world) => {
 				const answer = update(lobby, profile, () => {
 					lobby.server.platform.task.spawn(() => profile.release());
@@ -181,7 +181,7 @@ export = () => {
 			});
 		});
 
-		it("the same reference is no change: no signal, nothing to save", () => {
+		it("fires no onChanged and causes no write if its function returns the same table", () => {
 			scene((profile, lobby, world) => {
 				let heard = 0;
 				profile.onChanged.connect(() => (heard += 1));
@@ -193,8 +193,8 @@ export = () => {
 		});
 	});
 
-	describe("over 4 MB is refused, just under it really saves", () => {
-		it("a text that fills the limit to the byte saves, loads again elsewhere, and one byte more is refused [long]", () => {
+	describe("the 4 MB size limit", () => {
+		it("data of exactly the maximum size saves and loads, and one more byte is rejected [long]", () => {
 			scene((profile, lobby, world) => {
 				// {"coins":00000,"value":"…"} by the driver's own, careful count.
 				const over = failureOf(
@@ -215,7 +215,7 @@ export = () => {
 			});
 		});
 
-		it("values whose JSON is longer than they look are counted by their JSON [long]", () => {
+		it("strings count with their escaped JSON size [long]", () => {
 			scene((profile, lobby) => {
 				for (const unit of ['"', "\\", "\n", "\0"]) {
 					const cause = failureOf(
@@ -227,8 +227,8 @@ export = () => {
 		});
 	});
 
-	describe("in one walk that skips subtrees already checked", () => {
-		it("a large part that stays is not walked again: thousands of updates cost less than one walk each would [long]", () => {
+	describe("the cost of validation", () => {
+		it("3,000 updates do not revalidate an unchanged list of 20,000 items [long]", () => {
 			scene((profile, lobby) => {
 				const items = new Array<object>();
 				for (let index = 0; index < 20000; index++) items.push({ id: index, tags: ["a", "b"] });

@@ -29,7 +29,7 @@ const SIGNAL = "connect once Connect Once Wait";
 const EDITS = "increment set edit update save";
 
 export = () => {
-	it("a method that is called with a dot says so, at the game's line", () =>
+	it("calling a method with a dot throws an error that names the caller's script and says to use a colon", () =>
 		play((lobby) => {
 			const { driver } = lobby;
 			const { profile } = lobby.join();
@@ -67,7 +67,7 @@ export = () => {
 			});
 		}));
 
-	it("a method of a drop-in that is called with a dot says so", () =>
+	it("calling a drop-in's method with a dot throws an error that says to use a colon", () =>
 		play((lobby) =>
 			lobby.run(() => {
 				const store = createStore(lobby.server.platform).New("Store", { coins: 0 });
@@ -92,7 +92,7 @@ export = () => {
 			}),
 		));
 
-	it("a function that is called with a colon says so, at the game's line", () =>
+	it("calling a function with a colon throws an error that names the caller's script and says to use a dot", () =>
 		play(({ driver, server: { platform } }) => {
 			callWithColon(Baton, "trade transaction editing receipts boundReceipts replicate leaderstats", driver);
 			callWithColon(Baton, "leaderboard escrow stock health toStored fromStored httpBackend memoryBackend");
@@ -103,7 +103,7 @@ export = () => {
 			callWithColon(service, "GetProfileStore SetConstant", "Store", {});
 		}));
 
-	it("subclasses, proxies and explicit receivers still work", () =>
+	it("the check for dot calls accepts subclasses, proxies and an explicit self argument", () =>
 		play((lobby) =>
 			lobby.run(() => {
 				class Ranked extends Baton.DataDriver<{ coins: number }> {

@@ -43,7 +43,7 @@ const addGems = { name: "gems", migrate: (data: unknown) => ({ ...(data as Bag),
 
 export = () => {
 	describe("defaults are reconciled into loaded records", () => {
-		it("fields that are missing are filled, in nested tables too; what is there stays, of whatever type", () => {
+		it("missing fields are added at any depth, and existing values are kept whatever their type", () => {
 			simulate({}, (world) => {
 				const lobby = new Game(world, {
 					driver: {
@@ -59,7 +59,7 @@ export = () => {
 			});
 		});
 
-		it("what was filled in is saved without an update, and a record that lacks nothing is not written", () => {
+		it("added defaults are autosaved without an edit, and a complete record is not saved again", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, { driver: { defaults: { coins: 0, gems: 3 }, tails: false } });
 				stored(world, "lacks", recordWith({ coins: 1 }));
@@ -99,10 +99,10 @@ export = () => {
 		});
 	});
 
-	describe("check (an @rbxts/t check) gates load and every update", () => {
+	describe("the driver's check option", () => {
 		const checked: Partial<DriverOptions<Bag>> = { check: t.strictInterface({ coins: t.numberMin(0) }) };
 
-		it("an update that fails it: invalid_data with store, key and the check's reason; the data stay, the profile is usable", () => {
+		it("an update that fails the check returns invalid_data, and leaves the profile unchanged and usable", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, { driver: { ...checked } });
 				const profile = lobby.load("k");
@@ -141,7 +141,7 @@ export = () => {
 			});
 		});
 
-		it("a check that throws or yields refuses", () => {
+		it("an update returns invalid_data if the check throws or yields", () => {
 			for (const [check, word] of [
 				[() => error("spec: check is broken"), "check is broken"],
 				[() => coroutine.yield()[0] !== undefined, "yielded"],
@@ -165,7 +165,7 @@ export = () => {
 	});
 
 	describe("named migrations run in order, once, and are recorded", () => {
-		it("a new record starts with all of them and runs none", () => {
+		it("a new record lists all migrations without running any", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, { driver: { migrations: [renameGold, doubleCoins] } });
 				expect(lobby.load("k").data.coins).to.equal(0);
@@ -181,7 +181,7 @@ export = () => {
 			[1, { coins: 5 }, 5],
 			[0, { coins: 5, gems: 1 }, 5],
 		] as ReadonlyArray<[number, object, number]>) {
-			it(`a record ${behind} versions behind`, () => {
+			it(`a record that lacks ${behind} of three migrations loads fully migrated, and is stored that way at its release`, () => {
 				simulate({}, (world) => {
 					const migrations = [renameGold, doubleCoins, addGems];
 					const names = migrations.map(({ name }) => name);
@@ -217,7 +217,7 @@ export = () => {
 				"migration_failed",
 			],
 		] as ReadonlyArray<[string, (data: unknown) => unknown, string]>) {
-			it(`one that ${what}: ${kind}, the lock is given back, everything is as stored`, () => {
+			it(`a migration that ${what} fails the load with ${kind}, and leaves the record unlocked and unchanged`, () => {
 				simulate({}, (world) => {
 					const migrations = [renameGold, { name: "bad", migrate }];
 					const lobby = new Game<Bag>(world, { driver: { migrations } });
@@ -238,7 +238,7 @@ export = () => {
 			["unlocked", undefined],
 			["under a stale lock", { JobId: "gone", Token: "t", Turn: 1, Seq: 0, Time: 0 }],
 		] as const) {
-			it(`${what}: refused, with nothing written and no lock taken, by load, a player's load, peek and restoreAt`, () => {
+			it(`load, a join, peek and restoreAt return outdated and write nothing if the record is ${what}`, () => {
 				simulate({}, (world) => {
 					const lobby = new Game<Bag>(world, {
 						driver: {
@@ -272,7 +272,7 @@ export = () => {
 			});
 		}
 
-		it("migration_mismatch: names that are no beginning of each other, with nothing written", () => {
+		it("load and peek return migration_mismatch and write nothing if migrations were renamed or reordered", () => {
 			for (const names of [["other"], [doubleCoins.name, renameGold.name], [renameGold.name, "renamed"]]) {
 				simulate({}, (world) => {
 					const migrations = [renameGold, doubleCoins];
@@ -300,7 +300,7 @@ export = () => {
 			["a record with a wrong turn", { Data: {}, Meta: { Turn: "1", Migrations: [] } }],
 			["a record with half a lock", { ...recordWith({}), Lock: { JobId: "x" } }],
 		] as ReadonlyArray<[string, unknown]>) {
-			it(`${what}: invalid_record, by load, peek and restoreAt, nothing written`, () => {
+			it(`load, peek and restoreAt return invalid_record and write nothing if the key holds ${what}`, () => {
 				simulate({}, (world) => {
 					const lobby = new Game<Bag>(world);
 					const untouched = stored(world, "k", value);
@@ -322,8 +322,8 @@ export = () => {
 		}
 	});
 
-	describe("importLegacy is how a game adopts such a value", () => {
-		it("adopts it in the one write that takes the lock, with user ids and metadata, and never again", () => {
+	describe("importLegacy", () => {
+		it("imports a value only on the first load, and keeps its user ids and metadata, even if the write is retried", () => {
 			for (const effect of ["conflict", "rerun", "loseCommit", "loseAnswer"] as const) {
 				simulate({}, (world) => {
 					let calls = 0;
@@ -360,7 +360,7 @@ export = () => {
 			["gives what the check refuses", () => ({ coins: -1 })],
 			["gives no table", () => 5 as unknown as Bag],
 		] as ReadonlyArray<[string, () => Bag | undefined]>) {
-			it(`one that ${what}: invalid_record, the value is left as it is`, () => {
+			it(`that ${what} fails the load with invalid_record, and leaves the value unchanged`, () => {
 				simulate({}, (world) => {
 					const lobby = new Game<Bag>(world, {
 						driver: {
@@ -380,7 +380,7 @@ export = () => {
 	});
 
 	describe("every write keeps the key's metadata and user ids", () => {
-		it("acquire, autosave, the renewal of a clean lock, save, release, giving back, restoreAt", () => {
+		it("through a load, a lock renewal, an autosave, save, release, a failed load and restoreAt", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, {
 					driver: {
@@ -446,8 +446,8 @@ export = () => {
 		});
 	});
 
-	describe("unknown option names and wrong option types are refused at construction", () => {
-		it("with a message that names the option, before anything else happens", () => {
+	describe("the validation of DataDriver's options", () => {
+		it("an unknown or invalid option throws an error that names it, before any request is made", () => {
 			withServer({}, (server, world) => {
 				const make = (options: object) =>
 					server.run(
@@ -513,7 +513,7 @@ export = () => {
 			});
 		});
 
-		it("names and scopes of 50 bytes are fine", () => {
+		it("a name and a scope of 50 bytes are accepted", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, {
 					driver: {

@@ -20,8 +20,8 @@ const studio = { server: { isStudio: true }, driver: { studio: "live" } } as con
 const typo = (data: Coins) => ({ ...data, coinz: 5 }) as Coins;
 
 export = () => {
-	describe("an update that is refused", () => {
-		it("is told once for each cause where its data are refused, also on a live server", () => {
+	describe("a rejected update", () => {
+		it("warns once for each kind of invalid data, even on a live server", () => {
 			const heard = warned({}, [
 				() => ({ coins: 0 / 0 }),
 				() => ({ coins: 0 / 0 }),
@@ -33,13 +33,13 @@ export = () => {
 			expect(heard[1].find('is a "return" missing?', 1, true)[0]).to.be.ok();
 		});
 
-		it("is told at most 20 times, however many causes there are", () => {
+		it("causes at most 20 warnings, however many different mistakes there are", () => {
 			const updates = new Array<Update>();
 			for (let nth = 1; nth <= 30; nth++) updates.push(() => ({ coins: 1, [`f${nth}`]: () => {} }));
 			same(warned({}, updates).size(), 20, "the warnings");
 		});
 
-		it("since the profile is released: each is told, also on a live server, and repeats are summed up", () => {
+		it("of a released profile warns once per profile, and repeats are counted in a later summary", () => {
 			for (const options of [studio, {}]) {
 				playWith({ attach: false, ...options }, (lobby: Game) => {
 					for (const key of ["k", "l"]) {
@@ -56,7 +56,7 @@ export = () => {
 	});
 
 	describe("a field that an update adds", () => {
-		it("is named once in Studio if neither defaults nor check knows it", () => {
+		it("causes one warning in Studio if it is not in the defaults and check ignores it", () => {
 			const heard = warned(studio, [typo, typo, (data) => ({ coins: data.coins })]);
 			same(heard.size(), 1, heard.join("\n"));
 			expect(heard[0].find('"coinz"', 1, true)[0]).to.be.ok();
@@ -64,7 +64,7 @@ export = () => {
 			same(warned({ ...studio, driver: { ...studio.driver, check: lax } }, [typo]).size(), 1, "with a lax check");
 		});
 
-		it("is not named if check looks at it, and not on a live server", () => {
+		it("causes no warning if check validates it, or on a live server", () => {
 			const knows = (value: unknown) => {
 				const { coinz } = value as { coinz?: unknown };
 				return coinz === undefined || typeIs(coinz, "number");
@@ -73,7 +73,7 @@ export = () => {
 			same(warned({}, [typo]).size(), 0, "on a live server");
 		});
 
-		it("is not named where the defaults name none: the data are a map", () => {
+		it("causes no warning if the defaults are empty", () => {
 			const map = { ...studio, driver: { ...studio.driver, defaults: {} as Coins } };
 			same(warned(map, [typo]).size(), 0, "the warnings");
 		});

@@ -64,7 +64,7 @@ const CALLS: Record<string, [number, (driver: DataDriver<Coins>, a: Profile<Coin
 
 export = () => {
 	for (const [name, [coins, call]] of pairs(CALLS)) {
-		it(`${name} comes to its end, and tails go on`, () => {
+		it(`${name} finishes, and the log keeps working, if the calling script is destroyed`, () => {
 			atEachMoment((lobby, doomed, world) => {
 				const other = new Game(world).attach();
 				const [a, b] = [lobby.attach().join(7).profile, lobby.join(8).profile];
@@ -82,7 +82,7 @@ export = () => {
 		});
 	}
 
-	it("attach keeps serving players, and the shutdown", () => {
+	it("players are still loaded and released after the script that called attach is destroyed", () => {
 		atEachMoment((lobby, doomed, world) => {
 			doomed(() => lobby.driver.attach());
 			const [player] = [lobby.server.join(7), lobby.server.join(8)];
@@ -95,7 +95,7 @@ export = () => {
 		});
 	});
 
-	it("a driver's first load leaves a profile that is autosaved, released, taken back and closed", () => {
+	it("load, autosave, release, reacquire and shutdown all work although the calling scripts are destroyed", () => {
 		atEachMoment((lobby, doomed, world) => {
 			doomed(() => lobby.driver.load(7));
 			const profile = lobby.driver.get(7)!;
@@ -110,7 +110,7 @@ export = () => {
 		});
 	});
 
-	it("an update that waits for a trade is made", () => {
+	it("an update during a trade is kept if the calling script is destroyed", () => {
 		atEachMoment((lobby, doomed) => {
 			const [a, b] = [lobby.load(), lobby.load("Player_8")];
 			lobby.start(() => trade(a, b, (one, two) => [earn(one), earn(two)]));
@@ -119,7 +119,7 @@ export = () => {
 		});
 	});
 
-	it("a lockless profile fetches, saves, commits and closes", () => {
+	it("a lockless profile's fetch, save, transaction and close finish if the calling script is destroyed", () => {
 		atEachMoment((lobby, doomed) => {
 			const bank = lobby.driver.lockless("Bank").unwrap();
 			doomed(() => bank.fetch());
@@ -137,7 +137,7 @@ export = () => {
 		});
 	});
 
-	it("a message reaches its player", () => {
+	it("a message reaches its player if the sending script is destroyed", () => {
 		atEachMoment((lobby, doomed) => {
 			const gift = lobby.driver.message("gift", earn);
 			const { profile } = lobby.attach().join();
@@ -146,7 +146,7 @@ export = () => {
 		});
 	});
 
-	it("restoreAt, erase and close come to their ends, and leaderboards follow", () => {
+	it("restoreAt, a leaderboard's top, erase and close finish if the calling script is destroyed", () => {
 		atEachMoment((lobby, doomed, world) => {
 			const board = leaderboard(lobby.driver, "Coins", ({ coins }) => coins);
 			world.store(STORE).set("Player_7", recordOf(70));
@@ -164,7 +164,7 @@ export = () => {
 		});
 	});
 
-	it("a MemoryDriver's write is tried again", () => {
+	it("MemoryDriver.set retries a failed write after the calling script is destroyed", () => {
 		atEachMoment((lobby, doomed, world) => {
 			const memory = new MemoryDriver(lobby.server.platform, "Own");
 			world.faults.add({ service: "MemoryStore", effect: "failBefore", count: 1 });
@@ -173,7 +173,7 @@ export = () => {
 		});
 	});
 
-	it("robloxPlatform has such threads, also if the destroyed script is the first to ask for it", () => {
+	it("robloxPlatform's task.delay still fires after the first script to use the platform is destroyed", () => {
 		play(({ server }, world) => {
 			const roblox = server.run(() =>
 				boot(server, "src", "platform", "roblox"),
@@ -211,7 +211,7 @@ export = () => {
 		}
 	});
 
-	it("so does a drop-in's message or trade", () => {
+	it("a MessageAsync or TradeAsync spawned in an edit finishes if its script is destroyed right after that edit", () => {
 		playWith(OWNED, (lobby) => {
 			const { profile } = lobby.attach().join();
 			const store = lobby.run(() => create(lobby.server.platform).New("Tables", { coins: 0 }));

@@ -12,8 +12,8 @@ function withFewRequests(body: (lobby: Game) => void): void {
 }
 
 export = () => {
-	describe("a join behind a full request queue", () => {
-		it("waits for its turn, with one request in the queue", () =>
+	describe("a join while Roblox's DataStore request queue is full", () => {
+		it("waits about 30 s and succeeds, with only one request in the queue", () =>
 			withFewRequests((lobby) => {
 				fillQueue(lobby);
 				const { profile, seconds } = lobby.arrive();
@@ -23,7 +23,7 @@ export = () => {
 				same(sent.size(), 1, "the updates that were not refused");
 			}));
 
-		it("waits for its turn at a throttled key too", () =>
+		it("also waits for a request that a throttled key delays by 40 s", () =>
 			playWith({ profile: "near" }, (lobby) => {
 				lobby.fault({ key: KEY, effect: "failBefore", message: "KeyThrottled: too many requests", count: 1 });
 				lobby.fault({ key: KEY, op: "UpdateAsync", effect: "delay", seconds: 40 });
@@ -31,7 +31,7 @@ export = () => {
 				same(lobby.updates({ key: KEY }).size(), 2, "the updates");
 			}));
 
-		it("then gets the profile from a server that still has it", () =>
+		it("still gets the profile by handoff from the previous server", () =>
 			withFewRequests((lobby) => {
 				const holder = new Game(lobby.world).attach();
 				holder.earn(holder.join().profile, 5).unwrap();
@@ -39,7 +39,7 @@ export = () => {
 				same(lobby.arrive().profile?.data.coins, 5, "the coins");
 			}));
 
-		it("then waits for a lock for lockWaitSeconds", () =>
+		it("still waits the full lockWaitSeconds for a lock after its time in the queue", () =>
 			withFewRequests((lobby) => {
 				lobby.world.store(STORE).set(KEY, lockedRecord(3));
 				fillQueue(lobby);
@@ -57,7 +57,7 @@ export = () => {
 				near(seconds, 75, 1, "the wait");
 			}));
 
-		it("goes on with the profile whose release is in that queue", () =>
+		it("gets the player's latest data although the previous session's release is still queued", () =>
 			withFewRequests((lobby) => {
 				const { player, profile } = lobby.join();
 				lobby.earn(profile, 5).unwrap();

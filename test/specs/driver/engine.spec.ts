@@ -24,7 +24,7 @@ function inCommandBar(body: (world: World) => void): void {
 }
 
 export = () => {
-	it("unwrap prints the message of the table that it throws, without a warning", () => {
+	it("unwrap on a failed result throws the error object and prints its message, without a warning", () => {
 		const server = new Cloud({ services: "fast" }).startServer({ scripts: false });
 		const baton = server.require<Library>(LIBRARY);
 		const driver = server.run(() => new baton.DataDriver({ name: "PlayerData", defaults: {} }));
@@ -56,7 +56,7 @@ export = () => {
 		expectText(server.output[1], "engine.spec:", "too poor");
 	});
 
-	it("servers draw different numbers although the game seeds math.random alike, and a cloud's seed repeats them", () => {
+	it("emulated servers get different random numbers despite the same math.randomseed, reproducibly per Cloud seed", () => {
 		const draw = (seed: number): Array<number> => {
 			const cloud = new Cloud({ seed });
 			return [1, 2].map(() => {
@@ -74,8 +74,8 @@ export = () => {
 		must(draw(2)[0] !== first, "another seed has drawn the same");
 	});
 
-	describe("where BindToClose throws", () => {
-		it("since the server closes, in Roblox's words, nothing is loaded", () => {
+	describe("if BindToClose throws", () => {
+		it("because the server is already closing, load returns profile_closed and Baton warns", () => {
 			const connect = () => refusing("BindToClose failed because the model is already being closed.");
 			simulate({ connect }, (world) => {
 				const lobby = new Game(world);
@@ -109,7 +109,7 @@ export = () => {
 			});
 		});
 
-		it("ProfileStore has sessions, reads, messages and versions", () => {
+		it("ProfileStore's StartSessionAsync, GetAsync, MessageAsync and VersionQuery work", () => {
 			inCommandBar((world) => {
 				const server = world.startServer({ isStudio: true });
 				server.run(() => {
@@ -126,7 +126,7 @@ export = () => {
 			});
 		});
 
-		it("ProfileService has sessions and views", () => {
+		it("ProfileService's LoadProfileAsync, Release and ViewProfileAsync work", () => {
 			inCommandBar((world) => {
 				const server = world.startServer({ isStudio: true });
 				server.run(() => {

@@ -33,7 +33,7 @@ function entryOf(journal: Journal, key: string): unknown {
 
 export = () => {
 	describe("driver.erase", () => {
-		it("removes the record of somebody who is offline, and tells the game", () => {
+		it("removes an offline player's record, fires onSaved with nil, and can be repeated", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				const told = new Array<string>();
@@ -47,7 +47,7 @@ export = () => {
 		});
 
 		for (const where of ["the same", "another"]) {
-			it(`ends the session on ${where} server within two seconds, and nothing comes back`, () => {
+			it(`ends the player's session on ${where} server within 2 s, and the record is not recreated`, () => {
 				simulate({}, (world) => {
 					const here = new Game(world).attach();
 					const there = where === "another" ? new Game(world).attach() : here;
@@ -78,7 +78,7 @@ export = () => {
 			});
 		}
 
-		it("a save that was on its way lands in vain", () => {
+		it("is not undone by a save that arrives late", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join();
 				lobby.set(profile, 5).unwrap();
@@ -98,7 +98,7 @@ export = () => {
 			});
 		});
 
-		it("a failed try of a load that has worked since lands in vain", () => {
+		it("is not undone by a load's failed first write that arrives late", () => {
 			play((lobby, world) => {
 				const late = lobby.fault({ key: KEY, op: "UpdateAsync", count: 1, effect: "landLate", seconds: 20 });
 				lobby.join();
@@ -110,7 +110,7 @@ export = () => {
 			});
 		});
 
-		it("a save that is answered late does not tell the game of data that are gone", () => {
+		it("leaves nil as the last onSaved event, even if an earlier save's response arrives after it", () => {
 			withPosts({}, ([here, there], world) => {
 				world.wait(SETTLE_SECONDS);
 				const { profile } = there.join();
@@ -126,7 +126,7 @@ export = () => {
 			});
 		});
 
-		it("a gift that comes right after it hides nothing from the server that has the player", () => {
+		it("ends the session on another server even if a message recreates the record right away", () => {
 			withPosts({}, ([here, there], world) => {
 				world.wait(SETTLE_SECONDS);
 				const { profile } = there.join();
@@ -144,7 +144,7 @@ export = () => {
 			});
 		});
 
-		it("a save under way and the news of it end the session once", () => {
+		it("fires onLockLost only once if a save is in flight", () => {
 			withPosts({}, ([here, there], world) => {
 				world.wait(SETTLE_SECONDS);
 				const { profile } = there.join();
@@ -160,7 +160,7 @@ export = () => {
 			});
 		});
 
-		it("takes the user's part out of what a crashed trade has left, and the partner keeps its own", () => {
+		it("removes the player's data from a crashed trade's journal, and the partner still gets their result", () => {
 			crashedTrade((fresh, world) => {
 				fresh.run(() => fresh.driver.erase(1)).unwrap();
 				const journal = theJournal(world);
@@ -172,7 +172,7 @@ export = () => {
 			});
 		});
 
-		it("removes such a journal once it is a day old and no record needs it", () => {
+		it("deletes a leftover trade journal once it is a day old and no record needs it", () => {
 			crashedTrade((fresh, world) => {
 				const journal = theJournal(world);
 				const [key] = journalKeys(world);
@@ -197,7 +197,7 @@ export = () => {
 			});
 		});
 
-		it("says what is left where the store fails", () => {
+		it("returns an error if ListKeysAsync fails", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				lobby.fault({ op: "ListKeysAsync", effect: "failBefore" });
@@ -205,7 +205,7 @@ export = () => {
 			});
 		});
 
-		it("the template for Roblox's own erasure names store, key and scope", () => {
+		it("erasureTemplate returns the DataStore name, key pattern and scope for Roblox's own erasure", () => {
 			play((lobby) => {
 				const key = ({ UserId }: { UserId: number }) => `${UserId}-save`;
 				const driver = lobby.newDriver({ name: "Pets", scope: "v2", key });

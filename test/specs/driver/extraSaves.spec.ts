@@ -17,7 +17,7 @@ function earnFor(lobby: Game, profiles: ReadonlyArray<Profile<Coins>>, seconds: 
 
 export = () => {
 	describe("a driver that only calls load", () => {
-		it("keeps a changed record within a minute of the profile, for fetch and leaderboards", () => {
+		it("saves a changed profile about every minute, so that fetch and leaderboards stay current", () => {
 			playWith({ attach: false }, (lobby, world) => {
 				const board = lobby.run(() => leaderboard(lobby.driver, "Richest", ({ coins }) => coins));
 				earnFor(lobby, [lobby.load(KEY, { userIds: [USER] })], 400);
@@ -64,7 +64,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a profile of 1 MB to the log", () => {
+		it("does not autosave a profile of 1 MB every minute", () => {
 			const defaults = { coins: 0, terrain: string.rep("x", 1_000_000) };
 			playWith<Coins>({ attach: false, driver: { defaults } }, (lobby) => {
 				const plot = lobby.load();
@@ -74,7 +74,7 @@ export = () => {
 			});
 		});
 
-		it("saves only while the request budget covers every release", () => {
+		it("autosaves every minute only while the request budget is enough to release every profile", () => {
 			simulate({}, (world) => {
 				const server = world.startServer();
 				let left = 14;
@@ -90,7 +90,7 @@ export = () => {
 		});
 	});
 
-	it("an attached driver leaves a loaded profile to the log", () => {
+	it("an attached driver does not autosave a profile from load every minute", () => {
 		play((lobby) => {
 			earnFor(lobby, [lobby.load()], 200);
 			same(lobby.coins(), 0, "the stored coins");

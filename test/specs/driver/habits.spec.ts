@@ -20,7 +20,7 @@ function observing(lobby: Game, seconds = 0): { readonly log: Array<string>; rea
 
 export = () => {
 	describe("signals", () => {
-		it("take Connect, Once, Wait and Disconnect", () =>
+		it("support Connect, Once, Wait and Disconnect", () =>
 			play((lobby, world) => {
 				const signal = new Signal<[number, string | undefined, string]>(lobby.server.platform.task);
 				const heard = new Array<string>();
@@ -39,13 +39,13 @@ export = () => {
 				same(connection.Connected || connection.connected, false, "Connected at last");
 			}));
 
-		it("need a function", () =>
+		it("throw if Connect or Once is not given a function", () =>
 			playWith({}, ({ driver: { onReady } }) => {
 				thrownBy(() => onReady.Connect(undefined as never), "habits.spec:", "signal:Connect(handler)");
 				thrownBy(() => onReady.Once(5 as never), "habits.spec:", "signal:Once(handler)");
 			}));
 
-		it("of a driver and a lockless profile do, too", () =>
+		it("support Wait on a driver's onReady and a lockless profile's onChanged", () =>
 			play((lobby, world) => {
 				const ready = lobby.start(() => lobby.driver.onReady.Wait()[0]);
 				const guild = lobby.run(() => lobby.driver.lockless("Guild").unwrap());
@@ -59,7 +59,7 @@ export = () => {
 	});
 
 	describe("driver.observe", () => {
-		it("meets present and future players once, and a cleanup is in the last save", () =>
+		it("calls its handler once for each current and future player, and a cleanup's edit is in the final save", () =>
 			play((lobby) => {
 				const { player } = lobby.join();
 				lobby.load("Guild");
@@ -87,7 +87,7 @@ export = () => {
 				same(`${early.log.join()} ${calls}`, "+7 1", "calls");
 			}));
 
-		it("stops, with the cleanups that are left", () =>
+		it("returns a function that runs the pending cleanups and stops observing", () =>
 			play((lobby, world) => {
 				const { player } = lobby.join();
 				const { log, stop } = observing(lobby);
@@ -98,7 +98,7 @@ export = () => {
 				same(log.join(), "+7, -7", "calls");
 			}));
 
-		it("cleans up after a handler that has outlasted the session", () =>
+		it("runs the cleanup of a handler that returns only after the player has left", () =>
 			play((lobby, world) => {
 				const { log } = observing(lobby, 10);
 				lobby.server.leave(lobby.join().player);
@@ -117,7 +117,7 @@ export = () => {
 				same(log.join(), "+7, -7", "calls");
 			}));
 
-		it("begins anew after a teleport that has failed, and for a user who is back at once", () =>
+		it("calls the handler again after reacquire, and after an immediate rejoin", () =>
 			play((lobby, world) => {
 				const { log } = observing(lobby);
 				const { player, profile } = lobby.join();
@@ -130,7 +130,7 @@ export = () => {
 				same(log.join(), "+7, -7, +7, -7, +7", "calls after the rejoin");
 			}));
 
-		it("begins anew for a user who is back while the last save fails, and ends that session too", () =>
+		it("runs the handler and its cleanup again for a player who rejoins while the final save is failing", () =>
 			play((lobby, world) => {
 				const { log } = observing(lobby, 2);
 				const { player, profile } = lobby.join();
@@ -148,7 +148,7 @@ export = () => {
 				same(`${log.join()}: ${lobby.coins()}`, "+7, -7, +7, -7: 2", "calls and coins");
 			}));
 
-		it("needs a function", () =>
+		it("throws if it is not given a function", () =>
 			play((lobby) => thrownBy(() => lobby.driver.observe(5 as never), "driver.observe needs a function")));
 	});
 };

@@ -5,7 +5,7 @@ import { Game, play, playWith } from "../game";
 const healthOf = ({ server }: Game) => health(server.platform);
 
 export = () => {
-	it("counts a change until the log has it, and makes no request", () => {
+	it("health().unprotectedSeconds counts a change until it is logged, and makes no request", () => {
 		play((lobby, world) => {
 			const { profile } = lobby.join();
 			world.wait(30.5);
@@ -20,7 +20,7 @@ export = () => {
 		});
 	});
 
-	it("counts from the oldest unsaved change without a log, and on a lockless key", () => {
+	it("unprotectedSeconds counts from the oldest unsaved change if the log is off or the profile is lockless", () => {
 		playWith(
 			{ driver: { tails: false, autosaveSeconds: 3600, flushSeconds: 3600, lockTtlSeconds: 36000 } },
 			(lobby, world) => {
@@ -40,7 +40,7 @@ export = () => {
 		);
 	});
 
-	it("counts from the first change after a stored trade", () => {
+	it("unprotectedSeconds is 0 after a committed trade, and counts from the next change", () => {
 		playWith({ driver: { tails: false, autosaveSeconds: 3600, lockTtlSeconds: 36000 } }, (lobby, world) => {
 			const [a, b] = [lobby.join().profile, lobby.join(8).profile];
 			lobby.run(() => trade(a, b, () => [{ coins: 1 }, { coins: 2 }])).unwrap();
@@ -52,7 +52,7 @@ export = () => {
 		});
 	});
 
-	it("reports both stores and a drop-in's changes during an outage, and clears afterwards", () => {
+	it("health() reports both failing stores and a drop-in's unprotected changes in an outage, and recovers afterwards", () => {
 		play((lobby, world) => {
 			const store = lobby.run(() => create(lobby.server.platform).New("Pets", { pets: 0 }));
 			const profile = lobby.run(() => store.StartSessionAsync("Player_7"));
@@ -72,7 +72,7 @@ export = () => {
 		});
 	});
 
-	it("reports DataStores until a minute after a request succeeds, although none is made for minutes", () => {
+	it("health().dataStores stays failing through an outage in which the game makes no calls, and is ok afterwards", () => {
 		play((lobby, world) => {
 			lobby.join();
 			world.wait(10);
@@ -88,7 +88,7 @@ export = () => {
 		});
 	});
 
-	it("reports DataStores without a gap while 70 % of calls fail, and for 60 s afterwards", () => {
+	it("health().dataStores stays failing while 70% of requests fail, and for 60 s afterwards", () => {
 		play((lobby, world) => {
 			const statuses = ["ok"];
 			const watch = (seconds: number): void => {
@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	it("clears at once after two failures among many requests", () => {
+	it("health().dataStores is ok right after two failures among many successful requests", () => {
 		play((lobby) => {
 			const peek = () => lobby.run(() => lobby.driver.peek("Nobody"));
 			for (const _ of $range(1, 60)) peek().unwrap();
@@ -120,7 +120,7 @@ export = () => {
 		});
 	});
 
-	it("stops trusting a redo record once one of its players is saved ahead of the log", () => {
+	it("unprotectedSeconds includes a redo record's changes once one of its players is saved while the log fails", () => {
 		play((lobby, world) => {
 			const buyers = [lobby.join(1), lobby.join(2)];
 			const process = lobby.run(() => receipts(lobby.driver, { 1: ({ coins }) => ({ coins: coins + 1000 }) }));
@@ -148,7 +148,7 @@ export = () => {
 		});
 	});
 
-	it("counts a drop-in's change within 4 s while both stores hang", () => {
+	it("unprotectedSeconds is accurate to 4 s for a drop-in's change while both stores hang", () => {
 		for (const delay of $range(0, 12)) {
 			play((lobby, world) => {
 				const store = lobby.run(() => create(lobby.server.platform).New("Pets", { pets: 0 }));
@@ -164,7 +164,7 @@ export = () => {
 		}
 	});
 
-	it("reports MessagingService for a minute after its last failure", () => {
+	it("health().messaging is failing until a minute after MessagingService's last failure", () => {
 		play((lobby, world) => {
 			new Game(world).attach().join();
 			world.faults.add({ service: "Messaging", effect: "failBefore" });
@@ -175,7 +175,7 @@ export = () => {
 		});
 	});
 
-	it("reports MemoryStore for as long as heartbeats fail, although reads work", () => {
+	it("health().memoryStore is failing for as long as heartbeats fail, although reads work", () => {
 		play((lobby, world) => {
 			lobby.join();
 			world.wait(70);
@@ -188,7 +188,7 @@ export = () => {
 		});
 	});
 
-	it("rejects a call with a colon", () => {
+	it("health throws if it is called with a colon or an invalid argument", () => {
 		expect(() => health({ health } as never)).to.throw("call health with a dot");
 		expect(() => health({} as never)).to.throw("needs no argument");
 	});

@@ -27,8 +27,8 @@ function near(value: number, expected: number, by = 0.05): void {
 }
 
 export = () => {
-	describe("a player's load waits on another server's lock", () => {
-		it("tries after 0.5, 1, 2, 2 … s within one deadline of lockWaitSeconds, then fails closed, the record untouched", () => {
+	describe("a joining player's load of a record that another server has locked", () => {
+		it("retries after 0.5 s, 1 s and then every 2 s, and returns profile_locked after lockWaitSeconds without writing", () => {
 			play((lobby, world) => {
 				// From now on this server knows the store's time; without it, the first try is followed by a look at it.
 				lobby.join(8);
@@ -50,7 +50,7 @@ export = () => {
 		});
 
 		for (const freedAfter of [0.2, 3, 9, 14.5]) {
-			it(`joins within 2 s of the lock's release ${freedAfter} s later, with what the holder stored`, () => {
+			it(`gets the holder's saved data within about 2 s if the lock is released after ${freedAfter} s`, () => {
 				play((lobby, world) => {
 					world.store(STORE).set(KEY, lockedRecord(3));
 					world.after(freedAfter, () => world.store(STORE).set(KEY, recordOf(8)));
@@ -63,7 +63,7 @@ export = () => {
 			});
 		}
 
-		it("lockWaitSeconds 0: one try, once the server knows the store's time", () => {
+		it("makes a single attempt if lockWaitSeconds is 0", () => {
 			playWith({ driver: { lockWaitSeconds: 0 } }, (lobby, world) => {
 				lobby.join(8);
 				world.store(STORE).set(KEY, lockedRecord(3));
@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("rule 2.4: one deadline bounds all waits of a join: this server's own release first, then another's lock", () => {
+		it("rule 2.4: counts a wait for this server's own earlier release toward lockWaitSeconds", () => {
 			play((lobby, world) => {
 				const { player } = lobby.join(7);
 				const slow = lobby.fault({ op: "UpdateAsync", effect: "delay", seconds: 4 });
@@ -88,7 +88,7 @@ export = () => {
 			});
 		});
 
-		it("leaving one server and joining another takes only the time of two store calls", () => {
+		it("takes under 0.15 s once that server has released the lock", () => {
 			play((lobby, world) => {
 				const other = new Game(world).attach();
 				const { player } = lobby.join(7);
@@ -101,8 +101,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 2.4: any other load answers profile_locked at once", () => {
-		it("after one call, the record untouched; so does restoreAt", () => {
+	describe("rule 2.4: driver.load", () => {
+		it("returns profile_locked for a locked record without waiting or writing, as does restoreAt", () => {
 			play((lobby, world) => {
 				lobby.join(8);
 				world.store(STORE).set(KEY, lockedRecord(3));
@@ -122,7 +122,7 @@ export = () => {
 			});
 		});
 
-		it("unless its options say to wait, by the same deadline", () => {
+		it("with waitForLock waits up to lockWaitSeconds for the lock", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, lockedRecord(3));
 				const since = world.now();
@@ -133,7 +133,7 @@ export = () => {
 			});
 		});
 
-		it("option names and types of a load are refused, with nothing read", () => {
+		it("throws for an unknown or invalid option before any request", () => {
 			play((lobby, world) => {
 				const wrong: Array<[object, string]> = [
 					[{ waitForlock: true }, "waitForlock"],
@@ -153,8 +153,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 2.5: a key that is open here answers already_loaded", () => {
-		it("an open one, one being loaded, one being released; driver.get has the open one; nothing is sent", () => {
+	describe("rule 2.5: loading a key that is already in use on this server", () => {
+		it("returns already_loaded without a request while the profile is open, loading or being released", () => {
 			play((lobby, world) => {
 				const profile = load(lobby, "k").unwrap();
 				expect(lobby.driver.get("k")).to.equal(profile);
@@ -173,7 +173,7 @@ export = () => {
 			});
 		});
 
-		it("handoffSeconds waits for this server's release and load; localHandoffSeconds is its default", () => {
+		it("waits for a release for handoffSeconds, which defaults to localHandoffSeconds, but never for an open profile", () => {
 			for (const byOption of [true, false]) {
 				playWith({ driver: byOption ? {} : { localHandoffSeconds: 5 } }, (lobby, world) => {
 					const options = byOption ? { handoffSeconds: 5 } : undefined;
@@ -192,7 +192,7 @@ export = () => {
 			}
 		});
 
-		it("a wait that ends without the key answers already_loaded on time", () => {
+		it("returns already_loaded after handoffSeconds if the release is still running", () => {
 			play((lobby, world) => {
 				const profile = load(lobby, "k").unwrap();
 				lobby.fault({ effect: "delay", seconds: 9 });
@@ -203,7 +203,7 @@ export = () => {
 			});
 		});
 
-		it("ten loads of one key at once: one gets it, the others are told, and none hangs", () => {
+		it("of ten concurrent loads, one succeeds and nine return already_loaded", () => {
 			play((lobby, world) => {
 				const answers = new Array<string>();
 				for (let index = 0; index < 10; index++) {
@@ -221,8 +221,8 @@ export = () => {
 		});
 	});
 
-	describe("a load on a failing store", () => {
-		it("is tried again within the deadline", () => {
+	describe("a load while the DataStore fails", () => {
+		it("retries, and succeeds after an outage of 5 s", () => {
 			for (const effect of ["failBefore", "throttle", "loseAnswer"] as const) {
 				play((lobby, world) => {
 					world.store(STORE).set(KEY, recordOf(3));
@@ -238,7 +238,7 @@ export = () => {
 			}
 		});
 
-		it("answers roblox, retryable, at the deadline; the player is kicked, and no lock is left (rule 2.1)", () => {
+		it("returns a retryable roblox error after 15 s, kicks the player and leaves no lock (rule 2.1)", () => {
 			for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
 				play((lobby, world) => {
 					world.store(STORE).set(KEY, recordOf(3));
@@ -252,7 +252,7 @@ export = () => {
 					world.wait(3);
 					expect(lobby.server.kicks.size()).to.equal(1);
 					outage.remove();
-					// The give-back is on its ladder, or at its slow rate.
+					// The unlock is being retried with backoff.
 					world.wait(60);
 					expect(lobby.lock(KEY)).to.equal(undefined);
 					expect(lobby.coins(KEY)).to.equal(3);
@@ -260,7 +260,7 @@ export = () => {
 			}
 		});
 
-		it("a store that never answers: the join still ends about the deadline, and shutdown is not held up", () => {
+		it("returns a roblox error within 21 s if every request hangs", () => {
 			play((lobby, world) => {
 				lobby.fault({ key: KEY, effect: "hang" });
 				const since = world.now();
@@ -269,7 +269,7 @@ export = () => {
 			});
 		});
 
-		it("an error that retrying cannot mend answers at once", () => {
+		it("returns a non-retryable error after a single attempt", () => {
 			for (const message of [
 				"104: Cannot store Array in data store. Data stores can only accept valid UTF-8 characters.",
 				"DataStoreService: DatastoreDeleted: The data store was deleted. API: UpdateAsync, Data Store: PlayerData",
@@ -284,7 +284,7 @@ export = () => {
 			}
 		});
 
-		it("a load that failed after it took the lock gives it back, however often that fails", () => {
+		it("keeps retrying to release the lock that it took before its data failed the check", () => {
 			playWith({ driver: { check: (value) => (value as Coins).coins >= 0 } }, (lobby, world) => {
 				world.store(STORE).set(KEY, recordOf(-3));
 				const outage = lobby.fault({ nth: 2, effect: "failBefore" });
@@ -299,7 +299,7 @@ export = () => {
 			});
 		});
 
-		it("rule 1.4: a rejoin during such a give-back takes the orphan in place, and the late give-back ends nothing", () => {
+		it("rule 1.4: a rejoin takes over an abandoned load's lock, and keeps it when that load's unlock arrives late", () => {
 			play((lobby, world) => {
 				const late = lobby.fault({ effect: "loseAnswer" });
 				const first = lobby.server.join(7);
@@ -318,7 +318,7 @@ export = () => {
 		});
 	});
 
-	describe("bad keys are refused before anything is read or written", () => {
+	describe("the validation of keys", () => {
 		for (const [what, key] of [
 			["an empty one", ""],
 			["51 bytes", string.rep("k", 51)],
@@ -328,7 +328,7 @@ export = () => {
 			["the clock's", "CKClock"],
 			["no string", true as unknown as string],
 		] as ReadonlyArray<[string, string]>) {
-			it(`${what}: invalid_key, by load, peek, listVersions and restoreAt`, () => {
+			it(`load, peek, listVersions and restoreAt return invalid_key without a request (key: ${what})`, () => {
 				play((lobby, world) => {
 					const answers = lobby.run(() => [
 						lobby.driver.load(key),
@@ -346,15 +346,15 @@ export = () => {
 			});
 		}
 
-		it("50 bytes are fine", () => {
+		it("a key of 50 bytes is accepted", () => {
 			play((lobby) => {
 				expect(load(lobby, string.rep("k", 50)).success).to.equal(true);
 			});
 		});
 	});
 
-	describe("a driver that closes while it loads", () => {
-		it("the load answers profile_closed, the lock is given back before close returns, later loads answer so too", () => {
+	describe("driver.close during a load", () => {
+		it("releases the lock before it returns, and that load and later ones return profile_closed", () => {
 			play((lobby, world) => {
 				const slow = lobby.fault({ effect: "delay", seconds: 2 });
 				let answer: Result<Profile<Coins>> | undefined;

@@ -24,7 +24,7 @@ const ENDS: Record<string, (lobby: Game, player: Player, profile: Profile<Coins>
 
 export = () => {
 	for (const [ending, finish] of pairs(ENDS)) {
-		it(`every lookup finds the profile in the handlers of ${ending}`, () => {
+		it(`profileOf, get and waitForProfile find the profile in onReleasing and observe cleanups during ${ending}`, () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join();
 				const payOut = (): void => {
@@ -58,7 +58,7 @@ export = () => {
 		});
 	});
 
-	it("a Player that a rejoin has replaced gets nil", () => {
+	it("profileOf returns nil for a Player instance that a rejoin has replaced", () => {
 		play((lobby, world) => {
 			const found = new Array<boolean>();
 			lobby.run(() =>

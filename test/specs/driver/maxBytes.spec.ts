@@ -39,7 +39,7 @@ function expectRejected(result: Result<unknown>): void {
 }
 
 export = () => {
-	it("rejects an edit, update or set that grows the data beyond it, and warns", () => {
+	it("an edit, update or set that grows the data beyond maxBytes is rejected with a warning", () => {
 		limited((host) => {
 			const { profile } = host.join();
 			const before = profile.data;
@@ -56,7 +56,7 @@ export = () => {
 		});
 	});
 
-	it("counts the exact size of the JSON", () => {
+	it("maxBytes applies to the exact size of the data's JSON", () => {
 		limited((host) => {
 			const { profile } = host.join();
 			host.run(() => {
@@ -68,7 +68,7 @@ export = () => {
 		});
 	});
 
-	it("lets data over the limit load, shrink, and change its numbers and booleans", () => {
+	it("data over maxBytes can still load, shrink, and change its numbers and booleans", () => {
 		limited((host) => {
 			const profile = joinOversized(host);
 			host.run(() => {
@@ -91,7 +91,7 @@ export = () => {
 		});
 	});
 
-	it("does not take an unchanged buffer for growth", () => {
+	it("data over maxBytes accepts an edit that leaves its buffer unchanged, but not one that enlarges it", () => {
 		limited((host) => {
 			host.world.store(STORE).set(KEY, recordWith({ ...DEFAULTS, sign: LONG, pixels: buffer.create(30) }));
 			const { profile } = host.join();
@@ -102,7 +102,7 @@ export = () => {
 		});
 	});
 
-	it("aborts a trade or transaction for all of its profiles, by its end result", () => {
+	it("a trade or transaction aborts for all its profiles if one's final result exceeds maxBytes", () => {
 		limited((host) => {
 			const [ann, bob] = [1, 2].map((user) => host.join(user).profile);
 			const item = "x".rep(LIMIT * 0.6);
@@ -126,7 +126,7 @@ export = () => {
 		});
 	});
 
-	it("aborts a commit whose helper ignores the rejected edit of an unlisted profile", () => {
+	it("a commit aborts if its function edits another profile beyond maxBytes and ignores the error", () => {
 		limited((host) => {
 			const [ann, bob, cid] = [1, 2, 3].map((user) => host.join(user).profile);
 			host.run(() => {
@@ -151,7 +151,7 @@ export = () => {
 		});
 	});
 
-	it("grants a purchase with its nested edits, also of another profile", () => {
+	it("a purchase is granted even if its edits take the buyer or another profile beyond maxBytes", () => {
 		limited((host) => {
 			const [{ profile }, { profile: friend }] = [host.join(), host.join(USER + 1)];
 			const product = editing<Bag>((data) => {
@@ -165,7 +165,7 @@ export = () => {
 		});
 	});
 
-	it("delivers messages, and runs migrations and fill", () => {
+	it("messages, migrations and fill may grow the data beyond maxBytes", () => {
 		const migrations = [{ name: "sign", migrate: (data: Bag) => ({ ...data, sign: LONG }) }];
 		const fill = (data: Bag) => {
 			data.heights ??= table.create(LIMIT, 1);
@@ -189,7 +189,7 @@ export = () => {
 		});
 	});
 
-	it("recovers and restores data that was saved under a higher limit", () => {
+	it("crash recovery and restoreAt accept data that was written under a higher maxBytes", () => {
 		limited(
 			(old, world) => {
 				const { profile } = old.join();
@@ -212,7 +212,7 @@ export = () => {
 		);
 	});
 
-	it("rejects a lockless edit, but not its rerun on data that has grown meanwhile", () => {
+	it("maxBytes rejects a lockless edit when it is made, but not when a flush reruns it on larger data", () => {
 		limited((host, world) => {
 			const item = "x".rep(LIMIT * 0.6);
 			const guilds = [host, new Game<Bag>(world, { driver: OPTIONS })].map((each) => ({
@@ -231,7 +231,7 @@ export = () => {
 		});
 	});
 
-	it("refunds an escrow request that outgrows the shared key, and never rejects give or refund", () => {
+	it("an escrow is refunded if decide exceeds the shared key's maxBytes, while give and refund may exceed the player's", () => {
 		limited((host) => {
 			const { profile } = host.join();
 			host.run(() => {
@@ -248,7 +248,7 @@ export = () => {
 		});
 	});
 
-	it("must be a positive whole number", () => {
+	it("maxBytes must be a positive whole number", () => {
 		limited((host) => {
 			for (const maxBytes of [0, 1.5, "1 MB" as never])
 				thrownBy(() => host.run(() => host.newDriver({ name: "Others", maxBytes })), "maxBytes");
@@ -257,7 +257,7 @@ export = () => {
 
 	for (const limit of [{}, { maxBytes: 300_000 }]) {
 		const isSet = "maxBytes" in limit;
-		it(`the warning about an oversized log names it only if it is not set (set: ${isSet})`, () => {
+		it(`the log_too_large warning suggests maxBytes only if that option is not set (set: ${isSet})`, () => {
 			playWith<Bag>({ driver: { defaults: DEFAULTS, ...limit } }, (host, world) => {
 				const profiles = [1, 2, 3].map((user) => host.join(user).profile);
 				world.wait(SETTLE_SECONDS);

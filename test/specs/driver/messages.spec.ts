@@ -198,19 +198,19 @@ function judge(text: string): void {
 	if (text.find(NAME, 2, true)[0] !== undefined) error(`it says "${NAME}" twice: ${text}`, 2);
 }
 
-/** The same of an error and of all that are below it. */
+/** Checks the message of an error and of each of its causes. */
 function judgeAll(cause: BatonError): void {
 	for (let each: BatonError | undefined = cause; each !== undefined; each = each.cause) judge(each.message);
 }
 
 export = () => {
-	describe("whoever reads a server's output knows whose a message is", () => {
+	describe('error messages start with "Baton: ", exactly once', () => {
 		const provocations = new Array<readonly [string, string, Provocation]>();
 		for (const [kind, provoke] of pairs(KINDS as Readonly<Record<string, Provocation>>))
 			provocations.push([kind, "", provoke]);
 		OF_TRADES.forEach(([kind, provoke], index) => provocations.push([kind, ` of trade ${index + 1}`, provoke]));
 		for (const [kind, where, provoke] of provocations) {
-			it(`an error of type ${kind}${where}, and what the server warns of it`, () => {
+			it(`for an error of type ${kind}${where}, its causes and the warnings about it`, () => {
 				let heard: BatonError | undefined;
 				const world = provoke((cause) => (heard = cause));
 				expect(heard?.type).to.equal(kind);
@@ -221,7 +221,7 @@ export = () => {
 			});
 		}
 
-		it("errors of the drivers over messages and memory stores, and of the Http backend", () => {
+		it("for errors of MessageDriver, MemoryDriver and the Http backend", () => {
 			play(({ server }) => {
 				const messages = new MessageDriver(server.platform, { retries: 0 });
 				const map = new MemoryDriver<number>(server.platform, "map", { retries: 0 });
@@ -246,12 +246,12 @@ export = () => {
 			});
 		});
 
-		it("the error of a game's own backend", () => {
+		it("for a BatonError that a game's own backend creates", () => {
 			judgeAll(new BatonError("roblox", "my service is down"));
 			judgeAll(new BatonError("roblox", "Baton: a save failed: Baton: my service is down"));
 		});
 
-		it("the seeds' words for a failed recovery stay as they are", () => {
+		it('recovery_failed also keeps the exact text "transaction recovery failed: malformed pending transaction"', () => {
 			KINDS.recovery_failed((cause) =>
 				expectText(cause.message, "transaction recovery failed: malformed pending transaction"),
 			);

@@ -25,8 +25,8 @@ function measured(body: (lobby: Game, world: World, heard: (name: string) => Arr
 }
 
 export = () => {
-	describe("onMetric hears join waits, saves, failures, retries, lock changes", () => {
-		it("join waits, with how they ended, tagged with the store", () => {
+	describe("onMetric", () => {
+		it("reports each join's duration, outcome and store, and its retries", () => {
 			measured((lobby, world, heard) => {
 				lobby.join(7);
 				world.store(STORE).set("Player_8", lockedRecord(1));
@@ -42,7 +42,7 @@ export = () => {
 			});
 		});
 
-		it("saves with their seconds, failed tries, and failing once in a row", () => {
+		it("reports each save's duration, each failed attempt, and save.failing once per outage", () => {
 			measured((lobby, world, heard) => {
 				const { player, profile } = lobby.join(7);
 				lobby.set(profile, 5);
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("locks acquired, released, lost and taken", () => {
+		it("reports locks that are acquired, released, lost and taken over", () => {
 			measured((lobby, world, heard) => {
 				const { player } = lobby.join(7);
 				expect(heard("lock.acquired").size()).to.equal(1);
@@ -86,12 +86,12 @@ export = () => {
 		});
 	});
 
-	describe("a handler that throws or yields changes nothing", () => {
+	describe("an onMetric handler", () => {
 		for (const [what, onMetric] of [
 			["throws", () => error("spec: the handler is broken")],
 			["yields", () => coroutine.yield()],
 		] as ReadonlyArray<[string, () => void]>) {
-			it(`one that ${what}: told once, everything goes on`, () => {
+			it(`that ${what} causes one warning, and does not affect loads or saves`, () => {
 				playWith({ driver: { onMetric } }, (lobby, world) => {
 					const { player, profile } = lobby.join(7);
 					lobby.set(profile, 5);

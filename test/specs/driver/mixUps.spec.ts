@@ -14,7 +14,7 @@ function open(world: World, isStudio: boolean, driver?: Partial<DriverOptions<Co
 }
 
 export = () => {
-	it("data of a load's result and profile.Save read as nil, and warn once with the right spelling", () => {
+	it("result.data after a load and profile.Save are nil, and each warns once with the correct spelling", () => {
 		simulate({}, (world) => {
 			const lobby = new Game(world).attach();
 			const { player, profile } = lobby.join();
@@ -29,7 +29,7 @@ export = () => {
 		});
 	});
 
-	it("an edit after a yield in PlayerRemoving names onReleasing", () => {
+	it("the error for an edit after the player has left suggests onReleasing", () => {
 		simulate({}, (world) => {
 			const lobby = new Game(world).attach();
 			const { player, profile } = lobby.join();
@@ -39,7 +39,7 @@ export = () => {
 		});
 	});
 
-	it("Handoff.new warns of the specification's spelling of an option", () => {
+	it("Handoff.new warns about the option Presence, and suggests presence", () => {
 		simulate({}, (world) => {
 			const lobby = new Game(world);
 			const options = { jobId: "one", Presence: {} };
@@ -102,7 +102,7 @@ export = () => {
 		}
 	});
 
-	it("a Player in place of a key is rejected with the fix", () =>
+	it("send returns invalid_key for a Player, and says to pass player.UserId", () =>
 		simulate({}, (world) => {
 			const { lobby, tip } = open(world, false);
 			const { player } = lobby.attach().join();
@@ -118,7 +118,7 @@ export = () => {
 			same(lobby.attach().profile(player).data.coins, 0, "the coins");
 		}));
 
-	it("a value in place of options lists the options", () =>
+	it("send throws an error that lists its options if it is given a string instead of an options table", () =>
 		simulate({}, (world) => {
 			const { tip } = open(world, false);
 			thrownBy(() => tip.send(USER, 1, "order-1" as never), "not string", "id, waitSeconds");
@@ -142,7 +142,7 @@ export = () => {
 		}
 	});
 
-	it("Studio warns once for each line that mixes up a user id and a Player", () => {
+	it("Studio warns once per call site if get is given a Player, or profileOf a user id", () => {
 		for (const isStudio of [true, false]) {
 			simulate({}, (world) => {
 				const { lobby } = open(world, isStudio);
@@ -172,25 +172,25 @@ export = () => {
 			thrownBy(() => driver.waitForProfile(undefined as never), "mixUps.spec", "Pass the Player");
 		}));
 
-	it("a profile's method on a load's result names value", () =>
+	it("accessing edit on a load's result warns and suggests result.value:edit", () =>
 		simulate({}, (world) => {
 			const lobby = new Game(world);
 			same((lobby.tryLoad() as { edit?: Callback }).edit, undefined, "the result's edit");
 			expectText(warnings(lobby, "data_misspelled")[0], "result.value:edit");
 		}));
 
-	it("editing in place of a transaction's function names ctx:edit", () =>
+	it("transaction throws and suggests ctx:edit if its function is wrapped in editing", () =>
 		simulate({}, (world) => {
 			const lobby = new Game(world);
 			const [profile, change] = [lobby.load(), editing(() => true)];
 			thrownBy(() => lobby.run(() => transaction([profile], change as never)), "ctx:edit");
 		}));
 
-	it("Handoff.new without a platform names its arguments", () => {
+	it("Handoff.new without a platform throws an error that shows its signature", () => {
 		thrownBy(() => new Handoff({ JobId: "j" } as never, undefined as never), "Handoff.new(platform, options)");
 	});
 
-	it("a load that has waited for a lock in vain names release, not waitForLock", () =>
+	it("profile_locked suggests waitForLock, or onReleaseRequested if the load has already waited", () =>
 		simulate({}, (world) => {
 			new Game(world).load("Plot");
 			const other = new Game(world);
@@ -211,7 +211,7 @@ export = () => {
 			expectText(warnings(lobby, "unknown_field")[0], "use false");
 		}));
 
-	it("a crash inside a final handler is not reported as a yield of that handler", () =>
+	it("a crash inside an onReleasing handler causes no warning that the handler yielded", () =>
 		simulate({}, (world) => {
 			const lobby = new Game(world);
 			const profile = lobby.load();

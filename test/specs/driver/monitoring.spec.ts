@@ -24,7 +24,7 @@ function outcomesOn({ platform }: Server): Array<string> {
 const ageIn = ({ message }: BatonWarning): number => tonumber(message.match("change is (%d+) s old")[0])!;
 
 export = () => {
-	it("a warning has its code, severity, store and key, and the printed text", () => {
+	it("onWarning receives a warning's code, severity, store, key and printed text", () => {
 		play((lobby, world) => {
 			const heard = warningsOn(lobby.server);
 			lobby.earn(lobby.join().profile, 0 / 0);
@@ -35,7 +35,7 @@ export = () => {
 		});
 	});
 
-	it("listeners may yield, throw and call Baton", () => {
+	it("listeners for warnings and metrics may yield, throw and call Baton", () => {
 		play((lobby, world) => {
 			const { profile } = lobby.join();
 			world.expectThreadErrors.push("no luck");
@@ -82,7 +82,7 @@ export = () => {
 		});
 	});
 
-	it("so does the drop-in, of joins and trades", () =>
+	it("a drop-in reports the outcome of joins and trades as metrics", () =>
 		playDropIn(({ lobby, world, trade: sell }) => {
 			const heard = outcomesOn(lobby.server);
 			lobby.start("c");
@@ -124,7 +124,7 @@ export = () => {
 		});
 	});
 
-	it("a second outage gets its own reminders", () => {
+	it("changes_unprotected warnings start again at 30 s in a second outage", () => {
 		playWith({ driver: { tails: false } }, (lobby: Game, world) => {
 			const { profile } = lobby.join();
 			for (const seconds of [260, 100]) {
@@ -155,7 +155,7 @@ export = () => {
 		});
 	});
 
-	it("without a log, changes that wait for the next save get a reminder only once a save fails", () => {
+	it("with the log disabled, changes_unprotected warnings appear only while saves fail", () => {
 		playWith({ driver: { tails: false } }, (lobby: Game, world) => {
 			const heard = warningsOn(lobby.server);
 			const { profile } = lobby.join();
@@ -171,7 +171,7 @@ export = () => {
 		});
 	});
 
-	it("a connection has Destroy", () => {
+	it("Destroy disconnects a signal's connection", () => {
 		play((lobby) => {
 			const connection = lobby.driver.onReady.connect(() => error("called"));
 			connection.Destroy();

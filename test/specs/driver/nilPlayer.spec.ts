@@ -13,7 +13,7 @@ function errorOf(call: () => Result<unknown>): string {
 }
 
 export = () => {
-	it("each call that takes a player, user id or profile rejects nil with its own message", () => {
+	it("every call that takes a player, user id or profile rejects nil with a Baton error instead of a Luau one", () => {
 		simulate({ seed: 1 }, (world) => {
 			const lobby = new Game(world);
 			const { driver, server } = lobby;
@@ -52,7 +52,7 @@ export = () => {
 		});
 	});
 
-	it("releaseForTeleport names the game's line, and profileOf still accepts nil", () => {
+	it("releaseForTeleport(nil) throws an error that names the calling script, while profileOf(nil) returns nil", () => {
 		play(({ driver, server }) => {
 			const message = server.run(() => tostring(pcall(() => driver.releaseForTeleport(NIL).success)[1]));
 			expectText(message, "nilPlayer.spec");

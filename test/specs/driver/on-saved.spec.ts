@@ -13,7 +13,7 @@ function listen(host: Game): Array<string> {
 
 export = () => {
 	describe("driver.onSaved", () => {
-		it("tells what is stored, once it is: by a save and by the release", () => {
+		it("fires with the stored data once a save or release has succeeded", () => {
 			play((lobby, world) => {
 				const told = listen(lobby);
 				const { player, profile } = lobby.join();
@@ -34,7 +34,7 @@ export = () => {
 			});
 		});
 
-		it("tells both outcomes of a trade and of a transaction", () => {
+		it("fires with both players' results of a trade and of a transaction", () => {
 			play((lobby) => {
 				const [a, b] = [lobby.join(7).profile, lobby.join(8).profile];
 				const told = listen(lobby);
@@ -58,7 +58,7 @@ export = () => {
 			});
 		});
 
-		it("tells of users who are not here, by whatever their record was opened", () => {
+		it("fires for offline players' keys opened with load or lockless, but not for other keys", () => {
 			play((lobby) => {
 				const told = listen(lobby);
 				for (const who of [KEY, 8]) {
@@ -74,7 +74,7 @@ export = () => {
 			});
 		});
 
-		it("tells of a message to somebody who is not here, and of one that waits only once it is stored", () => {
+		it("fires immediately for a message to an offline player, and at the next save for an online one", () => {
 			simulate({}, (world) => {
 				const lobby = new Game(world);
 				const gift = lobby.run(() =>
@@ -92,7 +92,7 @@ export = () => {
 			});
 		});
 
-		it("goes by the option key", () => {
+		it("uses the key option to decide which records belong to a user", () => {
 			playWith({ driver: { key: ({ UserId }) => `slot-${UserId}` } }, (lobby) => {
 				const told = listen(lobby);
 				lobby.release(lobby.join(8).profile).unwrap();

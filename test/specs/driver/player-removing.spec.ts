@@ -48,7 +48,7 @@ export = () => {
 	for (const setting of SETTINGS) {
 		const [isEarly, switches] = setting;
 		const signals = `${switches.deferredSignals === true ? "deferred" : "immediate"} signals, ${switches.handlerOrder}`;
-		describe(`a PlayerRemoving handler from ${isEarly ? "before" : "after"} attach, with ${signals}`, () => {
+		describe(`a PlayerRemoving handler connected ${isEarly ? "before" : "after"} attach, with ${signals}`, () => {
 			it("has its edit stored by the release, which begins in the same frame", () => {
 				withHandler(setting, payFive, (lobby) => {
 					const { player, profile } = lobby.join();
@@ -174,7 +174,7 @@ export = () => {
 		});
 	}
 
-	it("a shutdown that removes no player waits for 1 s, and close does not wait", () => {
+	it("a shutdown waits 1 s for players to leave before releasing them, and driver.close does not wait", () => {
 		for (const [how, wanted] of [
 			["shutdown", 1],
 			["close", 0],
@@ -192,7 +192,7 @@ export = () => {
 		}
 	});
 
-	it("shared keys take edits for as long as a closing server's players do", () => {
+	it("during a shutdown, lockless profiles accept edits for as long as players' profiles do", () => {
 		playWith({}, (lobby, world) => {
 			const guilds = lobby.another("Guilds");
 			const guild = lobby.run(() => guilds.driver.lockless("Guild")).unwrap();
@@ -206,7 +206,7 @@ export = () => {
 		});
 	});
 
-	it("players who keep leaving hold a shutdown's releases for 3 s at most", () => {
+	it("players who leave one by one delay a shutdown's remaining releases by at most 3 s", () => {
 		playWith({}, (lobby, world) => {
 			const stays = [1, 2, 3, 4, 5, 6, 7, 8].map((user) => lobby.join(user));
 			const since = world.now();

@@ -22,7 +22,7 @@ function put(world: World, value: unknown): number {
 const FOREIGN = { JobId: "elsewhere", Token: "t", Turn: 1, Seq: 0, Time: 0 };
 
 export = () => {
-	describe("peek takes no lock and kicks no player", () => {
+	describe("driver.peek", () => {
 		it("reads the stored data of a profile that another server has open; no write, no lock, no kick", () => {
 			scene((lobby, world) => {
 				const other = new Game<Bag>(world).attach();
@@ -49,14 +49,14 @@ export = () => {
 			});
 		});
 
-		it("nothing stored: undefined, and no record is made", () => {
+		it("returns undefined for a missing key, and creates no record", () => {
 			scene((lobby) => {
 				expect(lobby.run(() => lobby.driver.peek("k")).unwrap()).to.equal(undefined);
 				expect(lobby.record("k")).to.equal(undefined);
 			});
 		});
 
-		it("migrates, fills and freezes in memory only", () => {
+		it("returns migrated, frozen data with the defaults added, and does not write it", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, {
 					driver: {
@@ -75,7 +75,7 @@ export = () => {
 			});
 		});
 
-		it("of a profile that is open here it shows what is stored", () => {
+		it("returns the stored data of a profile that is open on this server, without an edit that was just made", () => {
 			scene((lobby) => {
 				const profile = lobby.load("k");
 				lobby.run(() => profile.update(() => ({ coins: 5 }))).unwrap();
@@ -85,7 +85,7 @@ export = () => {
 			});
 		});
 
-		it("an undecided trade or transaction is told, a failing store is told, and nothing is written", () => {
+		it("returns an error, and writes nothing, if a trade's outcome is unknown or the DataStore fails", () => {
 			scene((lobby, world) => {
 				const pointer = { Turn: 1, Migrations: [], PendingTransaction: { Key: "CKTxn_1", Token: "x" } };
 				put(world, { Data: { coins: 1 }, Meta: pointer });
@@ -106,7 +106,7 @@ export = () => {
 	});
 
 	describe("listVersions and restoreAt", () => {
-		it("lists the versions, newest first, at most so many, with times in seconds", () => {
+		it("listVersions returns versions newest first, up to its limit, with times in seconds", () => {
 			scene((lobby, world) => {
 				const times = [0, 1, 2].map((hour) => {
 					if (hour > 0) world.wait(3600);
@@ -133,7 +133,7 @@ export = () => {
 			});
 		});
 
-		it("bad input is refused before anything is asked: no moment, no number of versions", () => {
+		it("an invalid time or limit throws before any request", () => {
 			scene((lobby, world) => {
 				const since = world.now();
 				for (const moment of [0 / 0, math.huge, -1, "yesterday" as never]) {
@@ -161,7 +161,7 @@ export = () => {
 			});
 		});
 
-		it("peek with at gives the data of that moment, and changes nothing, also while the player is here", () => {
+		it("peek with at returns the data as of that time and changes nothing, even while the profile is loaded", () => {
 			scene((lobby, world) => {
 				const before = world.cloudTime() - 10;
 				const time = put(world, recordWith({ coins: 1 }));
@@ -183,7 +183,7 @@ export = () => {
 			});
 		});
 
-		it("rule 7.3: restoreAt takes only the data; lock, lanes, ids and counters stay current", () => {
+		it("rule 7.3: restoreAt restores only the data, and keeps the current transaction ids and flush numbers", () => {
 			scene((lobby, world) => {
 				const oldMeta = { Turn: 3, Migrations: [], TransactionIds: ["old"], Flushed: { a: 1 }, FlushFloor: 0 };
 				const time = put(world, { Data: { coins: 1 }, Meta: oldMeta });
@@ -211,7 +211,7 @@ export = () => {
 			});
 		});
 
-		it("rule 7.3: an abandoned trade, an undecided transaction and a lock of that time do not come back", () => {
+		it("rule 7.3: restoreAt does not restore the old version's lock, abandoned trade or undecided transaction", () => {
 			for (const odd of [
 				{ Meta: { Turn: 3, Migrations: [], PendingTransaction: { Key: "CKTxn_1", Token: "x" } } },
 				{ Meta: { Turn: 3, Migrations: [] }, Pending: { Id: "t", Data: {}, Migrations: [], JobId: "j" } },
@@ -234,7 +234,7 @@ export = () => {
 			}
 		});
 
-		it("data of an older format are migrated, those that fail the check are refused; the record stays", () => {
+		it("restoreAt migrates old data, and returns invalid_data without writing if it fails the check", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, {
 					driver: {
@@ -262,7 +262,7 @@ export = () => {
 			});
 		});
 
-		it("rule 2.4: it steals nothing: locked elsewhere, open here, not there, undecided: told, and nothing changed", () => {
+		it("rule 2.4: restoreAt fails without writing if the key is locked, loaded, in an unresolved trade or has no such version", () => {
 			scene((lobby, world) => {
 				const before = world.cloudTime() - 100;
 				const time = put(world, recordWith({ coins: 1 }));
@@ -295,7 +295,7 @@ export = () => {
 			});
 		});
 
-		it("a backend without versions says so", () => {
+		it("listVersions, restoreAt and peek with at return unsupported on a backend without versions", () => {
 			simulate({}, (world) => {
 				const lobby = new Game<Bag>(world, {
 					driver: {
@@ -327,7 +327,7 @@ export = () => {
 	});
 
 	describe("I13: every wait ends", () => {
-		it("a store that never answers a read, or a custom backend that throws: told, and the key is usable after", () => {
+		it("calls return a retryable error if a custom backend hangs or throws, and the key loads afterwards", () => {
 			simulate({}, (world) => {
 				let mode = "works";
 				const lobby = new Game<Bag>(world, {
@@ -392,7 +392,7 @@ export = () => {
 	});
 
 	describe("saveAll and get", () => {
-		it("saves every profile with unsaved changes, all at once, and no other; answers how many", () => {
+		it("saveAll saves only the changed profiles, in parallel, and returns their number", () => {
 			scene((lobby, world) => {
 				const profiles = [0, 1, 2, 3, 4, 5, 6, 7].map((index) => lobby.load(`k${index}`));
 				for (let index = 0; index < 5; index++) {
@@ -406,7 +406,7 @@ export = () => {
 			});
 		});
 
-		it("one that fails does not keep the others from being saved, and is told with its number", () => {
+		it("if one save fails, saveAll saves the other profiles and returns an error with the key and the count", () => {
 			scene((lobby) => {
 				for (const key of ["a", "b", "c"]) {
 					const profile = lobby.load(key);
@@ -422,7 +422,7 @@ export = () => {
 			});
 		});
 
-		it("get has the open profile of a key, and nothing for one that is unknown, released or lost", () => {
+		it("get returns a key's open profile, and nil if it is not loaded, is released or has lost its lock", () => {
 			scene((lobby, world) => {
 				expect(lobby.driver.get("k")).to.equal(undefined);
 				const profile = lobby.load("k");

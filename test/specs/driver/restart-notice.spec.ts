@@ -8,7 +8,7 @@ const PLAYERS = 100;
 
 // DataModel.ServerRestartScheduled: the players of a server are sent to one new server together.
 export = () => {
-	it("100 players of a server that restarts are all in on the next one within 8 s, with everything [long]", () => {
+	it("after a scheduled restart, all 100 players load on the new server within 8 s and lose nothing [long]", () => {
 		for (const profile of ["fast", "live"] as const) {
 			simulate({ seed: 1, profile }, (world) => {
 				const old = new Game(world).attach();
@@ -35,7 +35,7 @@ export = () => {
 		}
 	});
 
-	it("no trade begins in the last 10 s, and trades go on if the restart does not come", () => {
+	it("trade returns profile_closed in the last 10 s before a scheduled restart, and works again if none happens", () => {
 		play((lobby, world) => {
 			const [a, b] = [lobby.join(1).profile, lobby.join(2).profile];
 			const tradeNow = () => lobby.run(() => trade(a, b, (mine, yours) => [yours, mine]));

@@ -94,7 +94,7 @@ const STUDIO = { isStudio: true };
 
 export = () => {
 	for (const seed of [1, 2, 3, 4]) {
-		it(`update, revert and update again refuse nobody, lose nothing and show no unfilled pet: seed ${seed}`, () => {
+		it(`with fill, repeatedly updating and reverting the game fails no load, loses no item and exposes no unfilled data: seed ${seed}`, () => {
 			simulate({ seed, profile: "live" }, (world) => {
 				const made = new Array<string>();
 				const zoos = new Array<Zoo>();
@@ -158,7 +158,7 @@ export = () => {
 		});
 	}
 
-	it("a request that is open during a migration is named, with the cure", () => {
+	it("a load warns if it migrates a record that has an open escrow request", () => {
 		simulate({}, (world) => {
 			const before = new Zoo(world, "old");
 			world.wait(SETTLE_SECONDS);
@@ -172,8 +172,8 @@ export = () => {
 		});
 	});
 
-	describe("fill", () => {
-		it("leaves no mark, and causes no save where it changes nothing", () =>
+	describe("the driver's fill option", () => {
+		it("is not recorded as a migration, and causes no save if it changes nothing", () =>
 			withPet({}, (lobby) => {
 				const first = lobby.load();
 				same(first.data.pets[0].level, 1, "the level");
@@ -186,14 +186,14 @@ export = () => {
 				same(lobby.writes(), writes, "writes");
 			}));
 
-		it("runs on imports", () =>
+		it("runs on data from importLegacy", () =>
 			withPet({ driver: { importLegacy: (id) => ({ pets: [{ id: id as string }] }) } }, (lobby, world) => {
 				world.store(STORE).set(KEY, "Rex");
 				same(lobby.load().data.pets[0].level, 1, "the level");
 			}));
 
 		for (const how of ["threw", "yielded"]) {
-			it(`that ${how} fails the load, and leaves the data`, () => {
+			it(`fails the load with migration_failed, and leaves the data unchanged, if it ${how}`, () => {
 				const broken = (data: Data) => {
 					data.pets.clear();
 					if (how === "threw") error("oops");
@@ -209,7 +209,7 @@ export = () => {
 			});
 		}
 
-		it("that throws on what only a tail holds drops no play", () =>
+		it("does not lose a crashed server's logged changes if it throws on them", () =>
 			playWith<Data>({ driver: OPTIONS.old }, (first, world) => {
 				const { profile } = first.join();
 				world.wait(SETTLE_SECONDS);
@@ -232,7 +232,7 @@ export = () => {
 				same(second.failed[0].cause.type, "migration_failed", "the first answer");
 			}));
 
-		it("that throws on broken data lets a message mend them", () =>
+		it("succeeds once a queued message repairs the data on which it threw", () =>
 			withPet({}, (lobby, world) => {
 				lobby.driver.message<void>("mend", (data) => ({ ...data, pets: [{ id: "b" }] }));
 				const record = recordWith({ pets: 5 });
@@ -246,7 +246,7 @@ export = () => {
 				same(lobby.load().data.pets[0].level, 1, "the level");
 			}));
 
-		it("is named in Studio if it changes its own result, or anywhere if it returns new data", () => {
+		it("causes a warning in Studio if it is not idempotent, and on any server if it returns new data", () => {
 			const grow = (data: Data) => data.pets.forEach((pet) => (pet.level = (pet.level ?? 0) + 1));
 			const heard = (driver: Partial<DriverOptions<Data>>, server = {}): string => {
 				let text = "";
@@ -265,7 +265,7 @@ export = () => {
 			withPet({}, (lobby) => thrownBy(() => lobby.newDriver({ name: "B", fill: {} as never }), 'option "fill"')));
 	});
 
-	it("Studio warns of a check that refuses unknown fields", () => {
+	it("Studio warns with strict_check about a check that rejects unknown fields", () => {
 		const strict = (data: unknown) => (data as Map<string, unknown>).size() === 2;
 		for (const [server, check, count] of [
 			[STUDIO, strict, 1],

@@ -18,7 +18,7 @@ const coinsIn = (host: Game, scope?: string) => (host.record(KEY, scope)!.Data a
 
 export = () => {
 	describe("drivers of one store in several scopes", () => {
-		it("each asks for its own lock: a player who changes servers has both records at once, and no other is disturbed", () => {
+		it("both hand off a player's profile within 5 s when the player changes servers", () => {
 			simulate({}, (world) => {
 				const { main, arena } = twice(world);
 				const player = main[0].server.join(USER);
@@ -32,7 +32,7 @@ export = () => {
 			});
 		});
 
-		it("a request for the record of one scope does not end the session of the other", () => {
+		it("a release request for a key in one scope does not reach the same key's session in the other", () => {
 			simulate({}, (world) => {
 				const { main, arena } = twice(world);
 				const held = main[0].load(KEY);
@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("the same scope is refused, also where one driver says global and the other says nothing", () => {
+		it('a second driver for the same scope throws, and "global" counts as the default scope', () => {
 			play((lobby) => {
 				lobby.run(() => lobby.newDriver({ scope: ARENA }));
 				lobby.run(() => {
@@ -74,7 +74,7 @@ export = () => {
 	});
 
 	describe("a driver that the game has closed", () => {
-		it("frees its name: the next one loads its records, also those of players who are here", () => {
+		it("frees its name for a new driver, which loads the players who are already there", () => {
 			play((lobby) => {
 				const { player, profile } = lobby.join();
 				lobby.set(profile, 5);
@@ -89,7 +89,7 @@ export = () => {
 			});
 		});
 
-		it("keeps its name while a profile is not known to be stored", () => {
+		it("keeps its name reserved until all its profiles are saved", () => {
 			play((lobby) => {
 				lobby.set(lobby.load(), 5);
 				const failing = lobby.fault({ effect: "failBefore" });

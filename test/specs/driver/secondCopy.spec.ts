@@ -37,7 +37,7 @@ function withCopies(
 
 export = () => {
 	for (const isStudio of [false, true]) {
-		it(`a second copy that attaches the same store warns at once, and each copy only once (Studio: ${isStudio})`, () => {
+		it(`attaching one store in two copies of Baton warns with second_copy, at most once per copy (Studio: ${isStudio})`, () => {
 			withCopies((first, second) => {
 				first.attach();
 				second.attach();
@@ -49,7 +49,7 @@ export = () => {
 		});
 	}
 
-	it("a second copy that loads a player of the first warns with the key", () => {
+	it("a second copy of Baton warns with the key if it loads a player whom the first has loaded", () => {
 		withCopies((first, second) => {
 			first.attach().join();
 			second.tryLoad();
@@ -57,7 +57,7 @@ export = () => {
 		});
 	});
 
-	it("drop-ins warn of a real profile that both copies load, but not of a mock", () => {
+	it("drop-ins warn if two copies of Baton load the same profile, unless it is a Mock profile", () => {
 		withCopies((first, second) => {
 			const stores = [first, second].map(({ driver }) =>
 				first.run(() => create(driver.platform).New("Drop", {})),
@@ -69,7 +69,7 @@ export = () => {
 		});
 	});
 
-	it("a copy that only sends, even to a full inbox, or peeks stays silent", () => {
+	it("a second copy of Baton that only sends messages or peeks causes no warning", () => {
 		withCopies((first, second) => {
 			first.attach().join();
 			second.run(() => {
@@ -81,7 +81,7 @@ export = () => {
 		});
 	});
 
-	it("copies stay silent with different keys, or with the same ones in turn, and leave no attribute", () => {
+	it("two copies of Baton that never hold the same key at once cause no warning, and leave no attribute behind", () => {
 		withCopies((first, second, attributes) => {
 			const [a, b] = [first.attach().load("A"), second.load("B")];
 			first.release(a).unwrap();
@@ -94,7 +94,7 @@ export = () => {
 		});
 	});
 
-	it("Roblox's platform keeps the attributes on ServerStorage", () => {
+	it("robloxPlatform detects a second copy of Baton that attaches the same store", () => {
 		const cloud = new Cloud({ services: "fast" });
 		cloud.expectWarning("second_copy");
 		const server = cloud.startServer({ scripts: false });
@@ -106,7 +106,7 @@ export = () => {
 		expectText(server.server.warnings.join(), "[second_copy]");
 	});
 
-	it("Studio's edit mode gets no attributes, since they would be saved with the place", () => {
+	it("Baton sets no attributes in Studio's edit mode, since they would be saved with the place", () => {
 		const server = new Cloud().startServer({
 			scripts: false,
 			services: { RunService: { IsRunning: () => false } },

@@ -63,8 +63,8 @@ function startLate(lobby: Game, makeDriver: () => DataDriver<Coins>): void {
 }
 
 export = () => {
-	describe("attach threw where the server was closing already", () => {
-		it("the server takes no callback for its end any more", () => {
+	describe("a driver first used during a shutdown returns profile_closed instead of throwing", () => {
+		it("and warns with created_at_shutdown if it is too late for BindToClose", () => {
 			playWith({ attach: false }, (lobby) => {
 				startLate(lobby, () => lobby.driver);
 				expectText(lobby.server.warnings.join("; "), "[created_at_shutdown]");
@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("so it is where only a lockless profile or a load comes first", () => {
+		it("if its first call is lockless or load instead of attach", () => {
 			for (const first of ["lockless", "load"] as const) {
 				playWith({ attach: false }, (lobby, world) => {
 					const { server, driver } = lobby;
@@ -87,14 +87,14 @@ export = () => {
 			}
 		});
 
-		it("the shutdown has closed the driver before the game attaches it", () => {
+		it("if the shutdown has closed it before attach", () => {
 			play((lobby) => {
 				const other = lobby.server.run(() => lobby.newDriver({ name: "Other" }));
 				startLate(lobby, () => other);
 			});
 		});
 
-		it("the driver is made while the server closes", () => {
+		it("if it is also created during the shutdown", () => {
 			play((lobby) => startLate(lobby, () => lobby.newDriver({ name: "Other" })));
 		});
 	});
@@ -111,7 +111,7 @@ export = () => {
 				});
 			}
 
-			it(`${order}: those loading, saving and releasing as well, and none is lost`, () => {
+			it(`${order}: profiles that are still loading, saving or releasing end up saved and unlocked`, () => {
 				play((lobby, world) => {
 					fill(lobby, 4);
 					const slow = lobby.fault({ op: "UpdateAsync", effect: "delay", seconds: 3 });
@@ -133,7 +133,7 @@ export = () => {
 				});
 			});
 
-			it(`${order}: a player in back-off after a failed leave save is tried at once`, () => {
+			it(`${order}: a failed release that is waiting for its next retry is retried immediately`, () => {
 				play((lobby, world) => {
 					fill(lobby, 2);
 					const outage = lobby.fault({ key: "Player_1", effect: "failBefore" });
@@ -146,7 +146,7 @@ export = () => {
 			});
 		}
 
-		it("profiles that no player owns, of a driver that is not attached, too", () => {
+		it("an unattached driver's profile without a player is saved and released too", () => {
 			playWith({ attach: false }, (lobby) => {
 				const profile = lobby.load("guild");
 				lobby.set(profile, 5);
@@ -156,7 +156,7 @@ export = () => {
 			});
 		});
 
-		it("100 players at once, within the budgets and their queues", () => {
+		it("100 players are saved within 28 s despite the request budget", () => {
 			for (const order of ["removingFirst", "closeOnly"] as const) {
 				play((lobby, world) => {
 					for (let user = 1; user <= 100; user++) lobby.server.join(user);
@@ -178,7 +178,7 @@ export = () => {
 			});
 		});
 
-		it("after a normal close, and after failed loads, the shutdown only removes the spill and checks out", () => {
+		it("after failed loads and driver.close, it takes under 0.2 s and makes only two cleanup requests", () => {
 			play((lobby, world) => {
 				world.store(STORE).set("Player_1", "no record");
 				world.store(STORE).set("Player_2", lockedRecord(1));
@@ -195,7 +195,7 @@ export = () => {
 			});
 		});
 
-		it("clean profiles of players close in the time of one write", () => {
+		it("ten unchanged profiles are released within 0.3 s", () => {
 			play((lobby) => {
 				for (let user = 1; user <= 10; user++) lobby.join(user);
 				expect(close(lobby) < 0.3).to.equal(true);
@@ -203,8 +203,8 @@ export = () => {
 		});
 	});
 
-	describe("closing twice is harmless", () => {
-		it("twice in a row, twice at once, before the shutdown and during it; nothing is written twice", () => {
+	describe("driver.close", () => {
+		it("releases each profile only once if it is called repeatedly, concurrently or during a shutdown", () => {
 			play((lobby, world) => {
 				fill(lobby, 3);
 				let done = 0;
@@ -225,7 +225,7 @@ export = () => {
 			});
 		});
 
-		it("loads after the close answer profile_closed, players who join then get no session, updates answer released", () => {
+		it("makes later loads and joins return profile_closed, and later updates return released", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join(1);
 				lobby.run(() => lobby.driver.close()).unwrap();
@@ -242,7 +242,7 @@ export = () => {
 
 	describe("failing saves at shutdown are retried with backoff, within the 30 s limit", () => {
 		for (const seconds of [3, 12, 22]) {
-			it(`an outage of ${seconds} s in the shutdown loses nothing, at a handful of tries each`, () => {
+			it(`an outage of ${seconds} s loses nothing, and costs at most ten attempts per profile`, () => {
 				play((lobby, world) => {
 					fill(lobby, 5);
 					const since = world.now();
@@ -259,7 +259,7 @@ export = () => {
 			});
 		}
 
-		it("a store that is gone for all of the 30 s: a warning names the keys, the records keep what was saved", () => {
+		it("if the outage lasts all 30 s, a warning lists the unsaved keys and the records keep their last save", () => {
 			play((lobby, world) => {
 				fill(lobby, 3);
 				lobby.fault({ effect: "failBefore" });
@@ -276,7 +276,7 @@ export = () => {
 			});
 		});
 
-		it("a driver whose wait ends a frame after 28 s still says what it leaves: nothing is lost without a word", () => {
+		it("a driver that finishes one frame after the 28 s deadline still has time to report unsaved profiles", () => {
 			play((lobby) => {
 				let told = false;
 				const slow = (deadline: number): boolean => {
@@ -293,7 +293,7 @@ export = () => {
 			});
 		});
 
-		it("driver.close says which keys were not answered", () => {
+		it("driver.close returns an error that lists only the keys that it could not save", () => {
 			play((lobby) => {
 				fill(lobby, 2);
 				lobby.fault({ key: "Player_2", effect: "failBefore" });
@@ -305,10 +305,10 @@ export = () => {
 		});
 	});
 
-	describe("a failed one does not hold up or lose the others", () => {
+	describe("one failure at shutdown does not delay or lose other saves", () => {
 		for (const effect of ["failBefore", "hang", "loseAnswer"] as const) {
 			for (const order of ORDERS) {
-				it(`one profile whose store calls ${effect}, ${order}: the others are saved within a second`, () => {
+				it(`if one profile's requests have the fault ${effect}, the others are saved within 1.5 s (${order})`, () => {
 					play((lobby, world) => {
 						fill(lobby, 6);
 						lobby.fault({ key: "Player_3", effect });
@@ -327,13 +327,13 @@ export = () => {
 			}
 		}
 
-		it("one load that hangs does not keep the others, and a lock on its way back is hurried, not left", () => {
+		it("while one load hangs, other profiles are saved and a failed load's lock is released within 2 s", () => {
 			playWith({ driver: { check: (value) => (value as Coins).coins >= 0 } }, (lobby, world) => {
 				world.store(STORE).set("Player_1", { Data: { coins: -1 }, Meta: { Turn: 1, Migrations: [] } });
 				const outage = lobby.fault({ key: "Player_1", nth: 2, effect: "failBefore" });
 				failureOf(lobby.wait(lobby.server.join(1)));
 				lobby.set(lobby.join(2).profile, 102);
-				// The give-back of 1 has gone through its quick tries by now.
+				// The unlock of Player_1 has used up its quick retries by now.
 				world.wait(20);
 				lobby.fault({ key: "Player_9", effect: "hang" });
 				lobby.server.join(9);

@@ -68,7 +68,7 @@ function inArena(body: (arena: Arena, world: World) => void, options: WorldOptio
 
 export = () => {
 	for (const isGameFirst of [false, true]) {
-		it(`rule 7.4: an empty server saves the edits of BindToClose (the game is first: ${isGameFirst})`, () => {
+		it(`rule 7.4: an empty server saves edits made in BindToClose (bound before Baton's: ${isGameFirst})`, () => {
 			const body = (arena: Arena): void => {
 				const seconds = arena.close(() => {
 					arena.island.set("coins", 40);
@@ -85,7 +85,7 @@ export = () => {
 	}
 
 	for (const order of ORDERS) {
-		it(`rule 7.4: ${order}, four refunds from a pot are sent in turn`, () => {
+		it(`rule 7.4: BindToClose can edit a profile and send a message four times in a row (${order})`, () => {
 			const body = (arena: Arena): void => {
 				arena.players.join();
 				arena.islands.set(arena.island, 200);
@@ -125,7 +125,7 @@ export = () => {
 		"a transaction": ({ guild }) => transaction([guild], (ctx) => ctx.set(guild, { coins: 1 })),
 	};
 	for (const name of [...(calls as unknown as Map<string, unknown>)].map(([each]) => each).sort()) {
-		it(`the drivers stay open during ${name}`, () => {
+		it(`BindToClose can still edit a profile after yielding for ${name}`, () => {
 			const body = (arena: Arena): void => {
 				arena.islands.load("A");
 				arena.close(() => {
@@ -139,7 +139,7 @@ export = () => {
 	}
 
 	for (const isGameFirst of [false, true]) {
-		it(`rule 7.4: shutdown code can poll for parallel sends, and then pay (the game is first: ${isGameFirst})`, () => {
+		it(`rule 7.4: BindToClose can poll for parallel sends, and then edit a profile (bound before Baton's: ${isGameFirst})`, () => {
 			const body = (arena: Arena): void => {
 				arena.islands.set(arena.island, 200);
 				arena.close(() => {
@@ -154,7 +154,7 @@ export = () => {
 			inArena(body, {}, isGameFirst);
 		});
 
-		it(`rule 7.4: shutdown code can load a winner, and pay the pot (the game is first: ${isGameFirst})`, () => {
+		it(`rule 7.4: BindToClose can load an offline player and transfer coins to them (bound before Baton's: ${isGameFirst})`, () => {
 			const body = (arena: Arena): void => {
 				arena.islands.set(arena.island, 200);
 				arena.close(() => {
@@ -170,7 +170,7 @@ export = () => {
 		});
 	}
 
-	it("shutdown code can poll for a load in another thread", () => {
+	it("BindToClose can wait for a load in another thread, and then edit that profile", () => {
 		inArena((arena) => {
 			const { server, driver } = arena.players;
 			arena.close(() => {
@@ -207,7 +207,7 @@ export = () => {
 		});
 	}
 
-	it("loops that read or sent before the shutdown do not prolong it, nor do cached reads", () => {
+	it("peek and send loops that started before a shutdown do not prolong it, nor do cached leaderboard reads", () => {
 		inArena((arena, world) => {
 			const { server, driver } = arena.players;
 			const board = server.run(() => leaderboard(driver, "Richest", ({ coins }) => coins));
@@ -253,7 +253,7 @@ export = () => {
 	});
 
 	for (const cause of ["a later call of the game", "a low request budget", "a fetch of little data"]) {
-		it(`lockless updates are saved during the grace period after ${cause}`, () => {
+		it(`a shutdown flushes lockless edits without waiting for players to leave, given ${cause}`, () => {
 			inArena((arena, world) => {
 				const { players, guild } = arena;
 				players.join();
@@ -271,7 +271,7 @@ export = () => {
 	}
 
 	for (const pot of ["island", "guild"] as const) {
-		it(`rule 7.4: after 10 s, edits of the ${pot} and sends close together`, () => {
+		it(`rule 7.4: 10 s into a shutdown, sends and edits of the ${pot} profile start to fail together, so no coin is lost`, () => {
 			const body = (arena: Arena, world: World): void => {
 				const { players } = arena;
 				const add = (coins: number): unknown => arena[pot].update((data) => ({ coins: data.coins + coins }));
@@ -294,7 +294,7 @@ export = () => {
 		});
 	}
 
-	it("rule 7.4: after a load that outlasts the 10 s, a newer driver's sends have closed with the edits", () => {
+	it("rule 7.4: if a load in BindToClose takes over 10 s, a later edit and send on different drivers lose no coins", () => {
 		inArena((arena) => {
 			const { guilds, island, refund } = arena;
 			arena.islands.set(island, 100);
@@ -308,7 +308,7 @@ export = () => {
 		});
 	});
 
-	it("rule 7.4: a stuck trade does not keep a lockless pot open after sends have closed", () => {
+	it("rule 7.4: during a shutdown with a stuck trade, lockless edits and sends start to fail together", () => {
 		const body = (arena: Arena, world: World): void => {
 			const { players, guild } = arena;
 			const [a, b] = [players.join(1).profile, players.join(2).profile];
@@ -340,7 +340,7 @@ export = () => {
 		});
 	});
 
-	it("a player who leaves is released while the game still sends", () => {
+	it("during a shutdown, a leaving player is released while BindToClose is still sending messages", () => {
 		inArena((arena, world) => {
 			const { players } = arena;
 			players.set(players.join().profile, 5);
@@ -353,7 +353,7 @@ export = () => {
 		});
 	});
 
-	it("neither a leaving player's release nor a cancelled thread's save keeps the drivers open", () => {
+	it("a hanging release, or a cancelled thread's hanging save, does not delay a shutdown's other releases", () => {
 		inArena((arena, world) => {
 			const { players } = arena;
 			const { task: tasks } = players.server.platform;
@@ -368,7 +368,7 @@ export = () => {
 		});
 	});
 
-	it("an edit after a pause warns of the shutdown", () => {
+	it("an edit in BindToClose after an idle task.wait is rejected with a warning that names the shutdown", () => {
 		inArena((arena) => {
 			arena.close(() => {
 				arena.wait(0.2);
@@ -381,7 +381,7 @@ export = () => {
 		});
 	});
 
-	it("lockless updates are saved before the game's transaction uses up the request budget", () => {
+	it("a shutdown flushes lockless edits before a transaction with 100 messages uses up the request budget", () => {
 		const body = (arena: Arena): void => {
 			const { island, guild, refund } = arena;
 			arena.close(() => {
@@ -396,7 +396,7 @@ export = () => {
 		inArena(body, { profile: "live" });
 	});
 
-	it("a send after a pause, or after driver.close, is refused with a warning", () => {
+	it("send returns profile_closed and warns after driver.close, or after an idle task.wait in BindToClose", () => {
 		for (const isShutdown of [true, false]) {
 			inArena((arena) => {
 				const { players } = arena;
@@ -415,7 +415,7 @@ export = () => {
 		}
 	});
 
-	it("rule 7.5: onReleasing can edit a lockless profile of an older driver, and send", () => {
+	it("rule 7.5: at shutdown, onReleasing can still edit another driver's lockless profile and send a message", () => {
 		inArena((arena) => {
 			const { island, guild, refund, players } = arena;
 			arena.islands.set(island, 10);
@@ -431,7 +431,7 @@ export = () => {
 	});
 
 	for (const outage of [2, 13, 23, 100]) {
-		it(`rule 7.5: lockless keys wait for a handler behind a trade that is stuck for ${outage} s`, () => {
+		it(`rule 7.5: at shutdown, a lockless profile stays open for an onReleasing delayed by a trade stuck for ${outage} s`, () => {
 			inArena((arena, world) => {
 				const { players, guild } = arena;
 				const [a, b] = [players.join(1).profile, players.join(2).profile];
@@ -461,7 +461,7 @@ export = () => {
 	}
 
 	for (const seconds of [4, 6, 9, 100]) {
-		it(`Baton ends within 28 s if every call takes ${seconds} s`, () => {
+		it(`a shutdown ends within 28 s if every request takes ${seconds} s`, () => {
 			inArena((arena, world) => {
 				const { players } = arena;
 				players.set(players.join().profile, 5);
@@ -475,8 +475,8 @@ export = () => {
 		});
 	}
 
-	describe("beside a driver, a drop-in", () => {
-		it("sends and retries until the drivers close, and then refuses with a warning", () => {
+	describe("during the shutdown of a server that also has a driver, a drop-in", () => {
+		it("sends messages until the drivers close, and then MessageAsync returns false and warns", () => {
 			simulate({ profile: "live" }, (world) => {
 				const { server, store } = new Lobby(world);
 				const islands = new Game(world, { on: server });

@@ -99,19 +99,24 @@ export = () => {
 	const check = (title: string, parts: Array<string>, body: Parameters<typeof warningsOf>[0]) =>
 		it(title, () => slip(title, parts, body));
 
-	describe("a product that refuses as Roblox's own callback would", () => {
+	describe("a product's handler that tries to decline by its return value", () => {
 		const { NotProcessedYet } = Enum.ProductPurchaseDecision;
-		check("by a text", ["paid for nothing"], ({ buy }) => buy(editing<Data>(() => "inventory full")));
-		check("after a write", ["NotProcessedYet", "data.coins"], ({ buy }) =>
-			buy(
-				editing<Data>((data) => {
-					data.coins += 1;
-					return NotProcessedYet;
-				}),
-			),
+		check("a product's handler causes a warning if it returns a string", ["paid for nothing"], ({ buy }) =>
+			buy(editing<Data>(() => "inventory full")),
+		);
+		check(
+			"a product's handler causes a warning if it returns NotProcessedYet after a change",
+			["NotProcessedYet", "data.coins"],
+			({ buy }) =>
+				buy(
+					editing<Data>((data) => {
+						data.coins += 1;
+						return NotProcessedYet;
+					}),
+				),
 		);
 
-		it("is not one that changes only another profile", () => {
+		it("causes no warning if it returns nothing and changes only another profile", () => {
 			const heard = warningsOf(({ buy, bob }) => {
 				buy(
 					editing<Data>((_) => {
@@ -123,28 +128,42 @@ export = () => {
 		});
 	});
 
-	describe("a field that is dropped, and that defaults would refill, is named", () => {
+	describe("Baton warns if a field that the defaults would restore is removed", () => {
 		const ERASED = ["erased data.pets", "Keep all fields"];
-		check("by update", ERASED, ({ ann }) => ann.update(withoutPets));
-		check("by an edit, at any depth", ["erased data.house.garden.trees", "starter"], ({ ann }) =>
-			ann.edit((data) => (data.house.garden = {} as never)),
+		check("Baton warns if a default field is removed by update", ERASED, ({ ann }) => ann.update(withoutPets));
+		check(
+			"Baton warns if a default field is removed by an edit, at any depth",
+			["erased data.house.garden.trees", "starter"],
+			({ ann }) => ann.edit((data) => (data.house.garden = {} as never)),
 		);
-		check("by set", ["erased data.house.garden"], ({ ann }) => ann.set("house", { rooms: 2 }));
-		check("by a trade", ERASED, ({ ann, bob }) => trade<Data>(ann, bob, (a, b) => [a, withoutPets(b)]));
-		check("by ctx.set", ERASED, ({ ann }) => transaction([ann], (ctx) => ctx.set(ann, withoutPets(ann.data))));
-		check("by driver.transaction", ERASED, ({ driver, ann }) =>
+		check("Baton warns if a default field is removed by set", ["erased data.house.garden"], ({ ann }) =>
+			ann.set("house", { rooms: 2 }),
+		);
+		check("Baton warns if a default field is removed by a trade", ERASED, ({ ann, bob }) =>
+			trade<Data>(ann, bob, (a, b) => [a, withoutPets(b)]),
+		);
+		check("Baton warns if a default field is removed by ctx.set", ERASED, ({ ann }) =>
+			transaction([ann], (ctx) => ctx.set(ann, withoutPets(ann.data))),
+		);
+		check("Baton warns if a default field is removed by driver.transaction", ERASED, ({ driver, ann }) =>
 			driver.transaction([ann], ([a]) => [withoutPets(a)]),
 		);
-		check("by a message", ERASED, ({ send }) => send(withoutPets));
-		check("by a product", ERASED, ({ buy }) => buy((data) => withoutPets({ ...data, coins: data.coins + 1 })));
-		check("by a lockless edit that waits for its flush", ["erased data.coins"], ({ bank }) => {
-			const key = bank.lockless("G").unwrap();
-			key.edit((data) => (data.coins = undefined!));
-			key.save();
-		});
+		check("Baton warns if a default field is removed by a message", ERASED, ({ send }) => send(withoutPets));
+		check("Baton warns if a default field is removed by a product", ERASED, ({ buy }) =>
+			buy((data) => withoutPets({ ...data, coins: data.coins + 1 })),
+		);
+		check(
+			"Baton warns if a default field is removed by a lockless edit that waits for its flush",
+			["erased data.coins"],
+			({ bank }) => {
+				const key = bank.lockless("G").unwrap();
+				key.edit((data) => (data.coins = undefined!));
+				key.save();
+			},
+		);
 		for (const isFetched of [true, false]) {
 			check(
-				`by a lockless set, ${isFetched ? "after" : "before"} a fetch`,
+				`Baton warns if a default field is removed by a lockless set, ${isFetched ? "after" : "before"} a fetch`,
 				["data.house.garden"],
 				({ driver }) => {
 					const key = driver.lockless("G").unwrap();
@@ -155,7 +174,7 @@ export = () => {
 			);
 		}
 		check(
-			"by an escrow",
+			"Baton warns if a default field is removed by an escrow",
 			ERASED,
 			({ driver, ann }, nth) =>
 				nth === 1 &&
@@ -169,7 +188,7 @@ export = () => {
 			expectText(heard[0], HERE, '"gold"', "erased data.house.rooms");
 		});
 
-		it("but not if a later migration brings it back", () => {
+		it("but not if a later migration adds the field again", () => {
 			const rename = (from: string, to: string): Migration => ({
 				name: to,
 				migrate: (data) => ({ ...(data as object), [to]: rawget(data, from), [from]: undefined }),
@@ -178,55 +197,80 @@ export = () => {
 		});
 	});
 
-	describe("an assignment to the data is named", () => {
+	describe("Baton warns about an assignment to the data field", () => {
 		const assign = (profile: object, field: string) => ((profile as Record<string, unknown>)[field] = defaults());
-		check("of a profile", ["profile.data", "not saved", "edit"], ({ ann }) => {
-			const own = assign(ann, "data");
-			same(ann.data, own, "what is read");
-			ann.increment("coins", 1);
-			expect(ann.data).never.to.equal(own);
-		});
-		check("with a capital", ["profile.Data", "not saved"], ({ ann }) => assign(ann, "Data"));
-		check("of a lockless profile", ["profile.data"], ({ bank }) => assign(bank.lockless("G").unwrap(), "data"));
+		check(
+			"Baton warns of an assignment to the data field of a profile",
+			["profile.data", "not saved", "edit"],
+			({ ann }) => {
+				const own = assign(ann, "data");
+				same(ann.data, own, "what is read");
+				ann.increment("coins", 1);
+				expect(ann.data).never.to.equal(own);
+			},
+		);
+		check(
+			"Baton warns of an assignment to the data field spelled profile.Data",
+			["profile.Data", "not saved"],
+			({ ann }) => assign(ann, "Data"),
+		);
+		check("Baton warns of an assignment to the data field of a lockless profile", ["profile.data"], ({ bank }) =>
+			assign(bank.lockless("G").unwrap(), "data"),
+		);
 	});
 
-	describe("false is named where it refuses nothing", () => {
+	describe("Baton warns if a function returns false where that cancels nothing", () => {
 		const overdraw = (data: Data) => {
 			data.coins -= 500;
 			return data.coins >= 0;
 		};
 		const KEPT = ["returned false", "data.coins", "is kept"];
-		check("in an edit", KEPT, ({ ann }, nth) => {
+		check("Baton warns of returning false in an edit", KEPT, ({ ann }, nth) => {
 			ann.edit(overdraw);
 			same(ann.data.coins, 100 - 500 * nth, "coins");
 		});
-		check("in a lockless edit", KEPT, ({ bank }) => {
+		check("Baton warns of returning false in a lockless edit", KEPT, ({ bank }) => {
 			const key = bank.lockless("G").unwrap();
 			key.fetch();
 			key.edit(overdraw as never);
 		});
-		check("in a message that has changed the data", KEPT, ({ send }) => send(editing(overdraw)));
-		check("in a message that has not", ["used up", "throw"], ({ send }) => send(editing((_data) => false)));
-		check("in a product that has changed the data", KEPT, ({ buy }) => buy(editing(overdraw)));
-		check("in a product that has not", ["is granted", "throw"], ({ buy }) => buy(editing(() => false)));
-		check("in a give", ['"give"', "cannot decline"], ({ driver, ann }, nth) =>
+		check("Baton warns of returning false in a message that has changed the data", KEPT, ({ send }) =>
+			send(editing(overdraw)),
+		);
+		check(
+			"Baton warns of returning false in a message that has changed nothing",
+			["used up", "throw"],
+			({ send }) => send(editing((_data) => false)),
+		);
+		check("Baton warns of returning false in a product that has changed the data", KEPT, ({ buy }) =>
+			buy(editing(overdraw)),
+		);
+		check(
+			"Baton warns of returning false in a product that has changed nothing",
+			["is granted", "throw"],
+			({ buy }) => buy(editing(() => false)),
+		);
+		check("Baton warns of returning false in a give", ['"give"', "cannot decline"], ({ driver, ann }, nth) =>
 			stock(driver, `s${nth}`, { count: 1, take: () => 1, give: () => false }).run(ann),
 		);
-		check("in a refund", ['"refund"', "cannot decline"], ({ driver, bank, ann }, nth) =>
-			escrow(driver, bank, `e${nth}`, {
-				take: (data) => (data.coins -= 1),
-				decide: () => false,
-				refund: () => false,
-			}).run(ann, "G"),
+		check(
+			"Baton warns of returning false in a refund",
+			['"refund"', "cannot decline"],
+			({ driver, bank, ann }, nth) =>
+				escrow(driver, bank, `e${nth}`, {
+					take: (data) => (data.coins -= 1),
+					decide: () => false,
+					refund: () => false,
+				}).run(ann, "G"),
 		);
 	});
 
-	describe("a bare return is named", () => {
+	describe("Baton warns if a function returns nothing where its intent is unclear", () => {
 		const COMMITS = ["returned nothing", "Return false"];
-		check("in a trade that changes nothing", COMMITS, ({ ann, bob }) =>
+		check("Baton warns of returning nothing in a trade that changes nothing", COMMITS, ({ ann, bob }) =>
 			same(trade<Data>(ann, bob, editing(nothing)).unwrap(), "committed", "the answer"),
 		);
-		check("in a trade that changes one side", COMMITS, ({ ann, bob }) =>
+		check("Baton warns of returning nothing in a trade that changes one side", COMMITS, ({ ann, bob }) =>
 			trade<Data>(
 				ann,
 				bob,
@@ -235,57 +279,63 @@ export = () => {
 				}),
 			),
 		);
-		check("in a transaction", COMMITS, ({ ann }) => transaction([ann], nothing));
-		check("in driver.transaction", COMMITS, ({ driver, ann }) =>
+		check("Baton warns of returning nothing in a transaction", COMMITS, ({ ann }) => transaction([ann], nothing));
+		check("Baton warns of returning nothing in driver.transaction", COMMITS, ({ driver, ann }) =>
 			driver.transaction([ann], editing(nothing) as never),
 		);
-		check("in a product", ["is granted"], ({ buy }) => buy(editing(nothing)));
-		check("in a give that returns early", ['"give"'], ({ driver, ann }, nth) =>
+		check("Baton warns of returning nothing in a product", ["is granted"], ({ buy }) => buy(editing(nothing)));
+		check("Baton warns of returning nothing in a give that returns early", ['"give"'], ({ driver, ann }, nth) =>
 			stock(driver, `s${nth}`, { count: 1, take: () => 1, give: nothing }).run(ann),
 		);
 		for (const step of ["take", "decide"]) {
 			const forgetful = (data: { coins: number }): undefined => {
 				data.coins += 1;
 			};
-			check(`in a ${step} that has changed the data`, [`"${step}"`, "declines"], ({ driver, bank, ann }, nth) =>
-				escrow(driver, bank, `e${nth}`, {
-					take: () => 1,
-					decide: () => 1,
-					refund: nothing,
-					[step]: forgetful,
-				}).run(ann, "G"),
+			check(
+				`Baton warns of returning nothing in a ${step} that has changed the data`,
+				[`"${step}"`, "declines"],
+				({ driver, bank, ann }, nth) =>
+					escrow(driver, bank, `e${nth}`, {
+						take: () => 1,
+						decide: () => 1,
+						refund: nothing,
+						[step]: forgetful,
+					}).run(ann, "G"),
 			);
 		}
 	});
 
-	describe("a text is named where it refuses nothing", () => {
+	describe("Baton warns if a commit's function changes only one profile and returns a string", () => {
 		const COMMITS = ["returned a string", "1 of 2", "Return false"];
 		const pay = (data: { coins: number }) => {
 			data.coins -= 10;
 			return "the bag is full";
 		};
-		check("a text in a trade", COMMITS, ({ ann, bob }) =>
+		check("Baton warns of returning a string after a one-sided change in a trade", COMMITS, ({ ann, bob }) =>
 			same(trade<Data>(ann, bob, editing(pay)).unwrap(), "committed", "the answer"),
 		);
-		check("a text in a transaction", COMMITS, ({ ann, bob }) =>
+		check("Baton warns of returning a string after a one-sided change in a transaction", COMMITS, ({ ann, bob }) =>
 			transaction([ann, bob], (ctx) => {
 				ctx.edit(ann, pay);
 				return "the bag is full" as never;
 			}),
 		);
-		check("a text in driver.transaction", COMMITS, ({ driver, ann, bob }) =>
-			driver.transaction(
-				[ann, bob],
-				editing<Array<Data>>(([a]) => pay(a)),
-			),
+		check(
+			"Baton warns of returning a string after a one-sided change in driver.transaction",
+			COMMITS,
+			({ driver, ann, bob }) =>
+				driver.transaction(
+					[ann, bob],
+					editing<Array<Data>>(([a]) => pay(a)),
+				),
 		);
-		check("a text in TradeAsync", COMMITS, ({ lobby }, nth) => {
+		check("Baton warns of returning a string after a one-sided change in TradeAsync", COMMITS, ({ lobby }, nth) => {
 			const { store, a, b } = dropInOf(lobby, nth);
 			store.TradeAsync([a, b], () => pay(a.Data));
 		});
 	});
 
-	describe("a function that changes a profile beside its own gets no warning", () => {
+	describe("a commit whose function changes a drop-in profile that it was not given causes no warning", () => {
 		const quiet = (title: string, body: (scene: Scene, dropIn: ReturnType<typeof dropInOf>) => unknown) =>
 			it(title, () => {
 				const heard = warningsOf((scene, nth) => {
@@ -295,8 +345,8 @@ export = () => {
 				});
 				same(heard.join("\n"), "", "the warnings");
 			});
-		quiet("a product in editing", ({ buy }, { b }) => buy(editing((_) => nothing((b.Data.coins += 1)))));
-		quiet("a product without", ({ buy }, { b }) =>
+		quiet("a product with editing", ({ buy }, { b }) => buy(editing((_) => nothing((b.Data.coins += 1)))));
+		quiet("a product without editing", ({ buy }, { b }) =>
 			buy((data) => {
 				b.Data.coins += 1;
 				return data;
@@ -316,19 +366,23 @@ export = () => {
 		quiet("TradeAsync", (_, { store, a, b }) => store.TradeAsync([a], () => nothing((b.Data.coins += 1))));
 	});
 
-	describe("a function that pays in its draft and returns the goods is named", () => {
+	describe("Baton warns if a function both changes its draft and returns different data", () => {
 		const IGNORED = ["changed its draft", "returned other data"];
 		const withPet = (data: Data): Data => ({ ...data, pets: [...data.pets, "Rex"] });
 		const sell = (payer: Data, getter = payer): Data => {
 			payer.coins -= 10;
 			return withPet(getter);
 		};
-		check("as that of an edit", IGNORED, ({ ann }) => ann.edit((data) => sell(data)));
-		check("as that of a product", IGNORED, ({ buy }) => buy(editing((data) => sell(data))));
-		check("as that of ctx.edit", IGNORED, ({ ann }) =>
+		check("Baton warns of changing the draft and returning other data in an edit", IGNORED, ({ ann }) =>
+			ann.edit((data) => sell(data)),
+		);
+		check("Baton warns of changing the draft and returning other data in a product", IGNORED, ({ buy }) =>
+			buy(editing((data) => sell(data))),
+		);
+		check("Baton warns of changing the draft and returning other data in ctx.edit", IGNORED, ({ ann }) =>
 			transaction([ann], (ctx) => ctx.edit(ann, (data) => sell(data))),
 		);
-		check("as that of a trade", IGNORED, ({ ann, bob }) =>
+		check("Baton warns of changing the draft and returning other data in a trade", IGNORED, ({ ann, bob }) =>
 			trade<Data>(
 				ann,
 				bob,
@@ -338,12 +392,12 @@ export = () => {
 	});
 
 	check(
-		"a product that returns the same data is named, with the way to write a donation",
+		"a product that returns its data unchanged causes a warning that shows how to write a donation",
 		["is granted", "throw", "donation", "editing(() => true)"],
 		({ buy }) => buy((data) => data),
 	);
 
-	it("a donation, and an edit that sets what is set already, get no warning", () => {
+	it("a product that returns true without a change, and a ctx.edit that sets the current value, cause no warning", () => {
 		const heard = warningsOf(({ buy, driver, ann }) => {
 			// These two have to compile.
 			receipts(driver, { [PRODUCT]: editing(() => true) });
@@ -358,21 +412,27 @@ export = () => {
 		same(heard.join("\n"), "", "the warnings");
 	});
 
-	describe("a definition that can only lose is named", () => {
-		check("a stock without give", ['"Crown"', 'no "give"'], ({ driver }, nth) => {
+	describe("Baton warns about a definition that takes payment but can give nothing back", () => {
+		check("Baton warns of a stock without give", ['"Crown"', 'no "give"'], ({ driver }, nth) => {
 			if (nth === 1) stock(driver, "Crown", { count: 1, take: () => 1, refund: nothing });
 		});
-		check("an escrow with neither give nor refund", ['"cash"', "neither"], ({ driver, bank }, nth) => {
-			if (nth === 1) escrow(driver, bank, "cash", { take: () => 1, decide: (key) => (key.coins -= 1) });
-		});
+		check(
+			"Baton warns of an escrow with neither give nor refund",
+			['"cash"', "neither"],
+			({ driver, bank }, nth) => {
+				if (nth === 1) escrow(driver, bank, "cash", { take: () => 1, decide: (key) => (key.coins -= 1) });
+			},
+		);
 	});
 
-	describe("the cure fits the mistake", () => {
-		check("editing inside edit", ["leave out editing()"], ({ ann }) =>
-			ann.edit(editing<Data>((data) => (data.coins += 1))),
+	describe("errors and warnings suggest a fix", () => {
+		check(
+			"the warning suggests leaving out editing() if it is passed to edit",
+			["leave out editing()"],
+			({ ann }) => ann.edit(editing<Data>((data) => (data.coins += 1))),
 		);
 
-		it("a hole in a list, and a write to frozen data", () => {
+		it("table.remove for a hole in an array, and editing for a write to frozen data", () => {
 			warningsOf(({ ann, bob }) => {
 				const holed = ann.edit((data) => {
 					data.pets = ["a", "b", "c"];
@@ -385,7 +445,7 @@ export = () => {
 		});
 	});
 
-	it("correct code gets no warning", () => {
+	it("correct edits, messages, purchases, trades, transactions and escrows cause no warning", () => {
 		const heard = warningsOf(({ driver, bank, ann, bob, send, buy }, nth) => {
 			ann.edit((data) => (data.music = false));
 			ann.edit((data) => data.coins > 1000 && (data.coins -= 1000));

@@ -56,7 +56,7 @@ export = () => {
 			});
 		});
 
-		it("a lock left by a hard Stop is taken at once by the next session, whose JobId is another stand-in", () => {
+		it("a play test immediately takes over a lock that the previous play test left behind", () => {
 			playWith({ server: STUDIO }, (lobby, world) => {
 				const { profile } = lobby.join(7);
 				lobby.set(profile, 3);
@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("with a scope of the game's own it is Studio_<scope>; one too long for that is refused at construction, in Studio", () => {
+		it("a custom scope becomes Studio_<scope>, and the constructor throws if that is too long", () => {
 			playWith({ server: STUDIO }, (lobby, world) => {
 				const eu = lobby.run(() => lobby.newDriver({ name: "Other", scope: "eu" }));
 				lobby.run(() => eu.load("k")).unwrap();
@@ -85,7 +85,7 @@ export = () => {
 	});
 
 	describe('option studio: "separate" | "live" | "memory"', () => {
-		it("live: the live data, with their locks honoured", () => {
+		it('"live" uses the live data and respects its session locks', () => {
 			playWith({ server: STUDIO, driver: { studio: "live" } }, (lobby, world) => {
 				world.store(STORE).set(KEY, recordOf(50));
 				world.store(STORE).set("Player_8", lockedRecord(50));
@@ -95,7 +95,7 @@ export = () => {
 			});
 		});
 
-		it("memory: no call of a data store, data kept until the stop", () => {
+		it('"memory" keeps data across a rejoin without any DataStore request', () => {
 			playWith({ server: STUDIO, driver: { studio: "memory" } }, (lobby, world) => {
 				const { player, profile } = lobby.join(7);
 				lobby.set(profile, 3);
@@ -107,7 +107,7 @@ export = () => {
 			});
 		});
 
-		it("on a live server none of them changes where data go", () => {
+		it("has no effect on a live server", () => {
 			for (const studio of ["separate", "live", "memory"] as ReadonlyArray<StudioMode>) {
 				playWith({ driver: { studio } }, (lobby) => {
 					lobby.join(7);
@@ -118,10 +118,10 @@ export = () => {
 		});
 	});
 
-	describe("without API access or in an unpublished place: said once, Memory backend", () => {
+	describe("without DataStore access, Studio keeps data in memory and warns once", () => {
 		for (const studio of ["separate", "live"] as ReadonlyArray<StudioMode>) {
 			for (const errorTexts of ["old", "new"] as ReadonlyArray<Switches["errorTexts"]>) {
-				it(`studio "${studio}", no API access (${errorTexts} texts)`, () => {
+				it(`with studio "${studio}", if API access is disabled (${errorTexts} error format)`, () => {
 					playWith(
 						{
 							server: { ...STUDIO, apiAccess: false },
@@ -133,13 +133,13 @@ export = () => {
 				});
 			}
 
-			it(`studio "${studio}", an unpublished place, where opening the store throws`, () => {
+			it(`with studio "${studio}", in an unpublished place`, () => {
 				playWith({ server: { ...STUDIO, published: false }, driver: { studio } }, expectMemory);
 			});
 		}
 
 		for (const message of WORDINGS) {
-			it(`worded as "${message}"`, () => {
+			it(`if Roblox's error is "${message}"`, () => {
 				playWith({ server: STUDIO }, (lobby, world) => {
 					lobby.fault({ effect: "failBefore", message });
 					expectMemory(lobby, world);
@@ -147,7 +147,7 @@ export = () => {
 			});
 		}
 
-		it("an outage in Studio is an outage: tried again, and nothing falls back to memory", () => {
+		it("but an ordinary outage is retried, without falling back to memory", () => {
 			playWith({ server: STUDIO }, (lobby, world) => {
 				const outage = lobby.fault({ effect: "failBefore" });
 				world.after(4, () => outage.remove());
@@ -158,7 +158,7 @@ export = () => {
 		});
 	});
 
-	it("once the stores have answered, the same texts are an outage: what is open is not sought in memory", () => {
+	it("once a request has succeeded in Studio, access errors are retried instead of causing a fallback to memory", () => {
 		for (const message of WORDINGS) {
 			playWith({ server: STUDIO }, (lobby, world) => {
 				const { profile } = lobby.join(7);
@@ -187,7 +187,7 @@ export = () => {
 			});
 		}
 
-		it("a live server with an empty JobId, and a live server whose place is not published, neither", () => {
+		it("it uses the DataStore even with an empty JobId, and fails the load in an unpublished place", () => {
 			playWith({ server: { jobId: "" } }, (lobby) => {
 				lobby.join(7);
 				expect(lobby.lock(KEY)).to.be.ok();
@@ -199,7 +199,7 @@ export = () => {
 	});
 
 	describe("stores are opened at first use, since GetDataStore throws in an unpublished place", () => {
-		it("making and attaching a driver there throws nothing", () => {
+		it("creating and attaching a driver in an unpublished place does not throw or make a request", () => {
 			playWith({ server: { published: false } }, (_, world) => {
 				world.wait(5);
 				expect(world.trace.count({ service: "DataStore" })).to.equal(0);

@@ -40,8 +40,8 @@ function inStudio(driver: GameOptions["driver"], body: (lobby: Game, world: Worl
 }
 
 export = () => {
-	describe("Studio's test players, whose negative ids Roblox may refuse", () => {
-		it("join, trade, get messages, are ranked and leave", () => {
+	describe("Studio's test players, whose negative user ids Roblox may reject", () => {
+		it("can join, trade, receive messages, appear on a leaderboard and leave", () => {
 			inStudio({}, (lobby, world) => {
 				const board = lobby.run(() => leaderboard(lobby.driver, "Coins", ({ coins }) => coins));
 				const grant = lobby.driver.message("grant", (_, coins: number) => ({ coins }));
@@ -59,7 +59,7 @@ export = () => {
 			});
 		});
 
-		it("share a lockless key and a transaction with a real user, whose id stays", () => {
+		it("can use a transaction on a lockless key, which is stored with only the real user's id", () => {
 			inStudio({}, (lobby, world) => {
 				const { profile } = lobby.attach().join(-1);
 				const guild = lobby.driver.lockless("Guild", [-1, 7]).unwrap();
@@ -82,14 +82,14 @@ export = () => {
 			});
 		});
 
-		it("leave no id in a shared record, which ProfileStore would send", () => {
+		it("are left out of a shareWith record's UserIds, which ProfileStore would send to Roblox", () => {
 			inStudio({ shareWith: "ProfileStore" }, (lobby, world) => {
 				lobby.release(lobby.attach().join(-1).profile).unwrap();
 				same(world.store(STORE).get<RawRecord>("Player_-1")!.UserIds!.size(), 0, "the number of ids");
 			});
 		});
 
-		it("are saved by the drop-in, also if the game has put the id into the list itself", () => {
+		it("are saved by the drop-in, even if the game adds a negative id directly to profile.UserIds", () => {
 			simulate({}, (world) => {
 				const server = world.startServer({ isStudio: true });
 				server.run(() => {

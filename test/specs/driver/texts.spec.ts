@@ -4,7 +4,7 @@ import { Coins, play, playWith } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
 
 export = () => {
-	it("edit_rejected names the game's line", () => {
+	it("the edit_rejected warning includes the calling script's location and the invalid field", () => {
 		play((lobby) => {
 			const profile = lobby.load();
 			lobby.run(() => profile.edit((data) => (data.coins = 0 / 0)).success);

@@ -29,7 +29,7 @@ function listingKernel({ server }: Game): readonly [Kernel, Array<string>] {
 
 export = () => {
 	for (const seconds of [0, 1, 2, 3, 10]) {
-		it(`a crash ${seconds} s after a coin moves from an island to a player leaves one coin`, () => {
+		it(`a crash ${seconds} s after a transfer from an unattached driver's profile to a player neither duplicates nor loses it`, () => {
 			play((lobby, world) => {
 				const islands = islandsOf(world, { on: lobby.server });
 				const [chest, { profile }] = [islands.load(ISLAND), lobby.join()];
@@ -118,7 +118,7 @@ export = () => {
 		});
 	});
 
-	it("a later attach moves the heartbeat to its kernel, and the loaded profile stays protected", () => {
+	it("attach after load moves the heartbeat to the given Kernel, and the loaded profile still survives a crash", () => {
 		playWith({ attach: false }, (lobby, world) => {
 			const island = lobby.load(ISLAND);
 			world.wait(5.9);
@@ -151,7 +151,7 @@ export = () => {
 	});
 
 	for (const isLoadedFirst of [false, true]) {
-		it(`it shares one log with a driver that has its own Handoff (loaded first: ${isLoadedFirst})`, () => {
+		it(`an unattached driver shares one log with a driver that has its own Handoff (loaded first: ${isLoadedFirst})`, () => {
 			simulate({}, (world) => {
 				const islands = islandsOf(world);
 				const { server } = islands;
@@ -175,7 +175,7 @@ export = () => {
 		});
 	}
 
-	it("once it is closed, it does not clear the locks of the next driver of its store", () => {
+	it("a closed unattached driver does not clear the locks of a later driver for the same store", () => {
 		playWith({ attach: false }, (temporary, world) => {
 			temporary.load(ISLAND);
 			temporary.run(() => temporary.driver.close()).unwrap();
@@ -187,7 +187,7 @@ export = () => {
 		});
 	});
 
-	it("a backend in memory makes no requests", () => {
+	it("an unattached driver on the memory backend makes no requests", () => {
 		playWith({ attach: false, driver: { backend: memoryBackend() } }, (lobby, world) => {
 			lobby.set(lobby.load(), 5);
 			world.wait(100);
@@ -195,7 +195,7 @@ export = () => {
 		});
 	});
 
-	it("a shutdown removes the heartbeat and the log", () => {
+	it("a shutdown saves an unattached driver's profile, and removes the heartbeat and the log", () => {
 		playWith({ attach: false }, (lobby, world) => {
 			lobby.set(lobby.load(), 5);
 			world.wait(10);
@@ -205,7 +205,7 @@ export = () => {
 		});
 	});
 
-	it("a server of 0.6.0 recovers the profile after a crash", () => {
+	it("version 0.6.0 recovers an unattached driver's logged changes after a crash", () => {
 		playWith({ attach: false }, (lobby, world) => {
 			const older = new Game(world, { release: "eb18529c" }).attach();
 			lobby.set(lobby.load(), 5);

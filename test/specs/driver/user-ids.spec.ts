@@ -3,7 +3,7 @@ import { KEY, play, playWith, recordOf, STORE, USER } from "../game";
 
 export = () => {
 	describe("a user id in place of a key", () => {
-		it("names the record of that user, who is not here [long]", () => {
+		it("addresses an offline player's record in peek, listVersions, load, get and restoreAt [long]", () => {
 			play((lobby, world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				const before = world.cloudTime();
@@ -26,7 +26,7 @@ export = () => {
 			});
 		});
 
-		it("the option key gets that id alone for a user who is not here", () => {
+		it("is passed to the key option as a table with only UserId if the player is offline", () => {
 			const seen = new Set<string>();
 			const key = (user: object) => {
 				for (const [name] of pairs(user as Record<string, unknown>)) seen.add(name);
@@ -43,7 +43,7 @@ export = () => {
 			});
 		});
 
-		it("a record that is made for a user carries the user's id, for the right to erasure", () => {
+		it("tags a new record with that user id, unless the userIds option is given", () => {
 			play((lobby, world) => {
 				lobby.run(() => lobby.driver.load(9)).unwrap();
 				expect(world.store(STORE).info("Player_9")!.userIds[0]).to.equal(9);
@@ -52,7 +52,7 @@ export = () => {
 			});
 		});
 
-		it("no user id: invalid_key, and the store is not asked", () => {
+		it("returns invalid_key without a request if it is not a whole number", () => {
 			play((lobby, world) => {
 				for (const wrong of [0.5, 0 / 0, math.huge]) {
 					const refused = failureOf(lobby.run(() => lobby.driver.peek(wrong)));
@@ -64,7 +64,7 @@ export = () => {
 			});
 		});
 
-		it("an option key that throws for an absent user: invalid_key, with a warning that names the user", () => {
+		it("returns invalid_key, and warns with the user id, if the key option throws", () => {
 			playWith({ driver: { key: () => error("no slot") } }, (lobby) => {
 				expect(failureOf(lobby.run(() => lobby.driver.load(9))).type).to.equal("invalid_key");
 				expect(lobby.warned("failed for user 9")).to.equal(1);

@@ -3,7 +3,7 @@ import { expectText, failureOf, thrownBy } from "../assertions";
 import { KEY, play, playWith, USER } from "../game";
 
 export = () => {
-	it("a User stands for its id", () => {
+	it("load, get, send, peek, listVersions, restoreAt and erase accept a Roblox User in place of a user id", () => {
 		const user: Pick<User, keyof UserLike> = { Id: USER, DomainType: Enum.DomainType.EXPERIENCE };
 		playWith({ attach: false }, (lobby, world) => {
 			const { driver } = lobby;
@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("a User of an OAuth app is refused", () => {
+	it("load and erase reject a User from an OAuth app", () => {
 		const user = { Id: USER, DomainType: Enum.DomainType.OAUTH };
 		play((lobby) => {
 			expectText(failureOf(lobby.run(() => lobby.driver.load(user))).message, "use player.UserId");

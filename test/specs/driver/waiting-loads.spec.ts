@@ -18,8 +18,8 @@ function spendReads({ server }: Game): void {
 }
 
 export = () => {
-	describe("a load behind an empty request budget", () => {
-		it("makes way for the next one of a player who leaves and comes back", () =>
+	describe("a load that waits for an empty request budget", () => {
+		it("does not block the next load if its player leaves and rejoins", () =>
 			withReads(60, (lobby) => {
 				fillQueue(lobby);
 				const { player } = lobby.coming();
@@ -29,7 +29,7 @@ export = () => {
 				same(lobby.arrive().cause, undefined, "the error");
 			}));
 
-		it("is no unsaved profile at a shutdown", () =>
+		it("causes no shutdown_unsaved warning at shutdown", () =>
 			withReads(0, (lobby) => {
 				spendReads(lobby);
 				lobby.coming();
@@ -38,7 +38,7 @@ export = () => {
 				same(lobby.warned("[shutdown_unsaved]"), 0, "the warnings");
 			}));
 
-		it("overtakes a request that hangs, once the budget is back", () =>
+		it("retries a request that hangs once budget is available, and finishes within 10 s", () =>
 			withReads(120, (lobby) => {
 				lobby.world.wait(5);
 				spendReads(lobby);

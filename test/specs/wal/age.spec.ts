@@ -26,9 +26,9 @@ function worstLoss(town: Town, seconds: number, onTenth: (tenth: number) => void
 }
 
 export = () => {
-	describe("a lone player's save in place of a generation", () => {
+	describe("on a one-player server, a save that replaces a large log write", () => {
 		for (const effect of ["hang", "failBefore", "landLate"] as const) {
-			it(`is made up for within a second, with a warning: ${effect} [long]`, () => {
+			it(`falls back to the log and warns with solo_save_slow if it has the fault ${effect} [long]`, () => {
 				for (let seed = 1; seed <= 4; seed++) {
 					const body = (town: Town) => {
 						town.fault({ op: "UpdateAsync", effect, nth: 2 + seed, count: 2 });
@@ -42,7 +42,7 @@ export = () => {
 			});
 		}
 
-		it("gets its warning also if the play fits into the primary log by then", () => {
+		it("is reported as slow if it hangs, even if the changes fit in the MemoryStore log again by then", () => {
 			withTown(1, (town, world) => {
 				worstLoss(town, 4, () => {});
 				const since = world.now();
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("gets no warning if the player leaves right after a prompt one", () => {
+		it("is not reported as slow if it succeeds promptly and the player leaves right after it", () => {
 			for (const after of [0, 0.2, 0.4]) {
 				withTown(1, (town, world) => {
 					worstLoss(town, 4, () => {});
@@ -68,7 +68,7 @@ export = () => {
 			}
 		});
 
-		it("does not double the writes to a store that is always slow", () => {
+		it("does not double the number of writes if the DataStore is always slow", () => {
 			withTown(1, (town, world) => {
 				const since = world.now();
 				town.fault({ effect: "delay", seconds: 1 });
@@ -78,8 +78,8 @@ export = () => {
 		});
 	});
 
-	describe("an erasure on a server that spills", () => {
-		it("costs the other players nothing, whenever it comes [long]", () => {
+	describe("erasing a player whose server has a DataStore log", () => {
+		it("never leaves another player's changes unlogged for more than 4 s [long]", () => {
 			for (let at = 1; at <= 30; at += 4) {
 				const body = (town: Town) => {
 					const tool = new Town(town.world);
@@ -93,7 +93,7 @@ export = () => {
 			}
 		});
 
-		it("while the primary log has the tails puts no opening in the way of the next spill", () => {
+		it("does not force that server to reopen the DataStore log if the changes are in MemoryStore", () => {
 			withTown(3, (town, world) => {
 				const { O } = town.spill()!;
 				const tool = new Game(world);
@@ -105,7 +105,7 @@ export = () => {
 			});
 		});
 
-		it("rule T5.11: is not undone by generations that land late", () => {
+		it("rule T5.11: keeps the player out of the log even if earlier log writes are applied late", () => {
 			withSpill((town, world) => {
 				const late = town.spillFault({ effect: "landLate", seconds: 20 });
 				town.build(6);
@@ -123,7 +123,7 @@ export = () => {
 			});
 		});
 
-		it("leaves its player covered if it fails", () => {
+		it("leaves the player's later changes recoverable if the erase fails", () => {
 			withSpill((town, world) => {
 				const tool = new Game(world);
 				tool.fault({ op: "RemoveAsync", effect: "failBefore" });
@@ -137,7 +137,7 @@ export = () => {
 			});
 		});
 
-		it("closes the spill of 47c3ce2, which heeds nothing else", () => {
+		it("closes that log if the server runs version 47c3ce2, which ignores the list of erased players", () => {
 			play((tool, world) => {
 				const old = new Game(world, { release: "47c3ce2" }).attach();
 				old.join(1);

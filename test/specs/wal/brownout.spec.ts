@@ -31,7 +31,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.3: with an empty request budget, no third call starts while two hang", () => {
+	it("rule T5.3: with an empty request budget, no third DataStore log write starts while two hang", () => {
 		withSpill((town, world) => {
 			reportEmptyBudget(town);
 			const hangs = town.spillFault({ effect: "hang" });
@@ -41,7 +41,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: once a record accepts a write, a failing log is retried quickly until it has caught up", () => {
+	it("rule T5.8: once a save succeeds, a failing DataStore log is retried rapidly until it has caught up", () => {
 		withSpill((town, world) => {
 			expect(triesAfterSave(town, 3) > 12).to.equal(true);
 			world.wait(0.4);
@@ -49,14 +49,14 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: the quick retries end after 80 tries", () => {
+	it("rule T5.8: rapid retries of a failing DataStore log stop after 80 attempts", () => {
 		withSpill((town) => {
 			// Each heartbeat and each player's autosave add one.
 			expect(triesAfterSave(town, 60) < 80 + 25 + CROWD).to.equal(true);
 		});
 	});
 
-	it("rule T5.8: there are no quick retries with an empty request budget", () => {
+	it("rule T5.8: a failing DataStore log is not retried rapidly if the request budget is empty", () => {
 		withSpill((town) => {
 			reportEmptyBudget(town);
 			expect(triesAfterSave(town, 3) <= 3).to.equal(true);
@@ -68,14 +68,14 @@ export = () => {
 		"502: API Services rejected request with error. The request rate exceeds the allowed maximum for the datastore.",
 		"DataStoreService: StandardWriteExperienceThrottled: StandardWrite request was throttled by experience limits.",
 	]) {
-		it(`rule T5.8: there are no quick retries after the error "${message}"`, () => {
+		it(`rule T5.8: a DataStore log write is not retried rapidly after the error "${message}"`, () => {
 			withSpill((town) => {
 				expect(triesAfterSave(town, 3, message) <= 3).to.equal(true);
 			});
 		});
 	}
 
-	it("retries whose responses are lost stay within the 4 MB a minute of the log's key", () => {
+	it("retries of log writes whose responses are lost stay within the key's quota of 4 MB a minute", () => {
 		withSpill((town, world) => {
 			town.spillFault({ effect: "loseAnswer" });
 			town.build(6, 2000);
@@ -92,7 +92,7 @@ export = () => {
 		});
 	});
 
-	it("the quick retries slow down if each one scans drop-in profiles for long", () => {
+	it("retries of a failing log slow down if each needs an expensive scan of drop-in profiles", () => {
 		simulate({}, (world) => {
 			const trades = new CostlyTrades(world, 1, 0.08);
 			const lobby = new Game(world, { on: trades.server, driver: { platform: trades.platform } }).attach();
@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	it("health() reports DataStores while the log fails, although other requests succeed", () => {
+	it("health() reports DataStores as failing while log writes fail, although other requests succeed", () => {
 		withSpill((town, world) => {
 			town.spillFault({ effect: "failBefore" });
 			town.build(6);

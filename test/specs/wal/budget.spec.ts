@@ -9,7 +9,7 @@ interface Noted {
 
 // Rule T1.5: what fits into a server's primary log.
 export = () => {
-	it("what the players of a closing server have done is kept for all of them, although they have left", () => {
+	it("the log recovers the changes of all 20 players whose saves failed at shutdown", () => {
 		playWith<Noted>({}, (first, world) => {
 			const users = new Array<number>();
 			for (let user = 1; user <= 20; user++) users.push(user);
@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("rule T1.5: after the crash of a large server, all of its players have what they had at the last beat [long]", () => {
+	it("rule T1.5: all 400 players of a crashed server recover their data as of the last log write [long]", () => {
 		play((first, world) => {
 			const users = new Array<number>();
 			for (let user = 1000000001; user <= 1000000400; user++) users.push(user);
@@ -48,7 +48,7 @@ export = () => {
 		});
 	});
 
-	it("if MemoryStore has lost the primary log of a large server, the next beat covers all players again [long]", () => {
+	it("if MemoryStore loses the log of 80 players, the next heartbeat logs all their changes again [long]", () => {
 		playWith<Noted>({}, (first, world) => {
 			const users = new Array<number>();
 			for (let user = 1; user <= 80; user++) users.push(user);
@@ -76,7 +76,7 @@ export = () => {
 		});
 	});
 
-	it("a profile loses nothing when the tails of others take the room", () => {
+	it("a player's changes survive a crash after other players' changes have overfilled the MemoryStore log", () => {
 		playWith<Noted>({}, (first, world) => {
 			const { profile: large } = first.join(1);
 			const others = [2, 3].map((user) => first.join(user).profile);
@@ -95,7 +95,7 @@ export = () => {
 		});
 	});
 
-	it("a player's large changes do not give the server more and more primary logs", () => {
+	it("repeated changes of 25 KB do not spread a server's log over several MemoryStore keys", () => {
 		playWith<Noted>({}, (first, world) => {
 			const { profile } = first.join();
 			world.wait(SETTLE_SECONDS);

@@ -4,12 +4,12 @@ import { chooseStore, planSpill, SpillFacts, StoreFacts } from "../../../src/wal
 const CALM: StoreFacts = { bytes: 1000, room: 1000, isFailingOver: false, isSpillDown: false, isBeating: true };
 
 const STORES: ReadonlyArray<readonly [name: string, facts: Partial<StoreFacts>, store: string]> = [
-	["it fits", {}, "primary"],
-	["it is too large", { bytes: 1001 }, "spill"],
-	["it is too large, and the spill is down", { bytes: 1001, isSpillDown: true }, "spill"],
+	["it fits there", {}, "primary"],
+	["it is too large for MemoryStore", { bytes: 1001 }, "spill"],
+	["it is too large for MemoryStore, even while the DataStore fails", { bytes: 1001, isSpillDown: true }, "spill"],
 	["MemoryStore has failed", { isFailingOver: true }, "spill"],
-	["both have failed, and heartbeats work", { isFailingOver: true, isSpillDown: true }, "primary"],
-	["both have failed, and so do heartbeats", { isFailingOver: true, isSpillDown: true, isBeating: false }, "spill"],
+	["both logs have failed but heartbeats work", { isFailingOver: true, isSpillDown: true }, "primary"],
+	["both logs and the heartbeats have failed", { isFailingOver: true, isSpillDown: true, isBeating: false }, "spill"],
 ];
 
 const FREE = { failover: 0, lone: 0, spill: 0 };
@@ -30,21 +30,57 @@ const USUAL: SpillFacts = {
 };
 
 const PLANS: ReadonlyArray<readonly [name: string, facts: Partial<SpillFacts>, plan: string]> = [
-	["the usual case", { delays: BUSY }, "write"],
-	["it could not be announced", { isAllowed: false }, "failed heartbeat"],
-	["a failover is paced", { isFailingOver: true, delays: BUSY }, "postponed 7"],
-	["but not its first retry", { isFailingOver: true, delays: BUSY, failures: 1 }, "write"],
-	["its second retry is", { isFailingOver: true, delays: BUSY, failures: 2 }, "postponed 7"],
-	["a save waits in a failover", { isFailingOver: true, delays: BUSY, isUrgent: true }, "write"],
-	["a lone player is paced", { players: 1, delays: BUSY, canSaveDirectly: true }, "postponed 4"],
-	["a lone player is saved", { players: 1, canSaveDirectly: true }, "saveDirectly"],
-	["but not in a failover", { players: 1, canSaveDirectly: true, isFailingOver: true }, "write"],
-	["nor while a save waits", { players: 1, canSaveDirectly: true, isUrgent: true }, "write"],
-	["the byte budget is used up", { delays: { ...FREE, spill: 2 }, isUrgent: true }, "postponed 2 awaited"],
-	["and stays so", { delays: { ...FREE, spill: 2 }, bytes: STEADY_SPILL_BYTES + 1 }, "postponed 2 awaited large"],
-	["it is too large", { bytes: HUGE }, "failed size"],
-	["until a migration is saved", { bytes: HUGE, migratingBytes: 1 }, "postponed 1 awaited"],
-	["which takes too long", { bytes: HUGE, migratingBytes: 1, isCovered: false }, "failed size"],
+	["normally starts without a delay", { delays: BUSY }, "write"],
+	["fails if MemoryStore must point to it first and cannot", { isAllowed: false }, "failed heartbeat"],
+	["is rate-limited during a MemoryStore outage", { isFailingOver: true, delays: BUSY }, "postponed 7"],
+	[
+		"is retried immediately after one failure in a MemoryStore outage",
+		{ isFailingOver: true, delays: BUSY, failures: 1 },
+		"write",
+	],
+	[
+		"is rate-limited after two failures in a MemoryStore outage",
+		{ isFailingOver: true, delays: BUSY, failures: 2 },
+		"postponed 7",
+	],
+	[
+		"is not delayed in a MemoryStore outage if a save waits for it",
+		{ isFailingOver: true, delays: BUSY, isUrgent: true },
+		"write",
+	],
+	["is rate-limited on a one-player server", { players: 1, delays: BUSY, canSaveDirectly: true }, "postponed 4"],
+	["is replaced by a save on a one-player server", { players: 1, canSaveDirectly: true }, "saveDirectly"],
+	[
+		"is not replaced by a save during a MemoryStore outage",
+		{ players: 1, canSaveDirectly: true, isFailingOver: true },
+		"write",
+	],
+	[
+		"is not replaced by a save if a save waits for it",
+		{ players: 1, canSaveDirectly: true, isUrgent: true },
+		"write",
+	],
+	[
+		"waits for its key's write quota, even if a save waits for it",
+		{ delays: { ...FREE, spill: 2 }, isUrgent: true },
+		"postponed 2 awaited",
+	],
+	[
+		"is reported as too large if its key's write quota cannot sustain its size",
+		{ delays: { ...FREE, spill: 2 }, bytes: STEADY_SPILL_BYTES + 1 },
+		"postponed 2 awaited large",
+	],
+	["fails if it exceeds the maximum size", { bytes: HUGE }, "failed size"],
+	[
+		"waits if only an unsaved migration makes it too large",
+		{ bytes: HUGE, migratingBytes: 1 },
+		"postponed 1 awaited",
+	],
+	[
+		"fails if an unsaved migration keeps it too large for too long",
+		{ bytes: HUGE, migratingBytes: 1, isCovered: false },
+		"failed size",
+	],
 ];
 
 function planOf(facts: SpillFacts): string {
@@ -56,8 +92,9 @@ function planOf(facts: SpillFacts): string {
 
 export = () => {
 	for (const [name, facts, store] of STORES)
-		it(`rule T5.8: ${name}`, () => expect(chooseStore({ ...CALM, ...facts })).to.equal(store));
+		it(`rule T5.8: a log write goes to ${store === "primary" ? "MemoryStore" : "the DataStore"} if ${name}`, () =>
+			expect(chooseStore({ ...CALM, ...facts })).to.equal(store));
 
 	for (const [name, facts, plan] of PLANS)
-		it(`the spill: ${name}`, () => expect(planOf({ ...USUAL, ...facts })).to.equal(plan));
+		it(`a DataStore log write ${name}`, () => expect(planOf({ ...USUAL, ...facts })).to.equal(plan));
 };

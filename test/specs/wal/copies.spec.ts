@@ -3,7 +3,7 @@ import { Game, play } from "../game";
 
 // Rule T1.6. Two copies of this release need the real platform, and are in `test/docSamples`.
 export = () => {
-	it("a primary log that the older copy has written stays when this one steps aside", () => {
+	it("Baton warns with outdated_copy, and does not remove the log of an older copy of Baton on the same server", () => {
 		play((newer, world) => {
 			world.wait(0.5);
 			const older = new Game(world, { on: newer.server, release: "47c3ce2", driver: { name: "Other" } }).attach();
@@ -19,7 +19,7 @@ export = () => {
 	});
 
 	for (const busier of ["older", "newer"]) {
-		it(`beside a copy of 47c3ce2, this one leaves it the primary log, warns and saves, if the ${busier} is busier [long]`, () => {
+		it(`next to version 47c3ce2 on one server, Baton warns and autosaves instead of logging (busier copy: ${busier}) [long]`, () => {
 			play((newer, world) => {
 				const older = new Game(world, {
 					on: newer.server,

@@ -27,16 +27,16 @@ function withCoverage(body: (setup: Setup) => void): void {
 	});
 }
 
-/** The status when the watch over a round fires, 9.5 s after the last stored generation. */
+/** The log's status when it becomes overdue, 9.5 s after its last successful write. */
 const WATCHES: ReadonlyArray<readonly [name: string, status: Partial<LogStatus>, causes: string]> = [
 	["nothing is pending", {}, ""],
-	["a refresh hangs", { isWriting: true }, "entry"],
-	["a generation hangs in the spill", { isWriting: true, inDoubt: "spill" }, "spill"],
+	["a renewal of the MemoryStore log hangs", { isWriting: true }, "entry"],
+	["a DataStore log write hangs", { isWriting: true, inDoubt: "spill" }, "spill"],
 	["the server has stopped", { isWriting: true, isStopped: true }, ""],
 ];
 
 export = () => {
-	it("rule T5.8: reports from the second failure in a row, and only if a driver uses the log", () => {
+	it("rule T5.8: a failing log is reported from its second failed write in a row, and only if a driver uses it", () => {
 		withCoverage(({ coverage, status, clock, causesAfter }) => {
 			coverage.onFailed({ cause: "entry" });
 			coverage.onCovered(clock(), true);
@@ -51,7 +51,7 @@ export = () => {
 	});
 
 	for (const [name, change, causes] of WATCHES) {
-		it(`rule T5.8: watches a round in which ${name}`, () => {
+		it(`rule T5.8: 9.5 s after the last log write, ${causes === "" ? "no" : "a"} failure is reported if ${name}`, () => {
 			withCoverage(({ coverage, status, clock, causesAfter }) => {
 				coverage.watchRound(clock());
 				for (const [field, value] of pairs(change)) rawset(status, field, value);
@@ -61,7 +61,7 @@ export = () => {
 		});
 	}
 
-	it("a stored generation ends the watch, and a single failure does not", () => {
+	it("a successful log write cancels the report of an overdue log, and a single failed write does not", () => {
 		withCoverage(({ coverage, status, clock, causesAfter }) => {
 			status.isWriting = true;
 			coverage.watchRound(clock());

@@ -33,7 +33,7 @@ function coinsAfterCrash(town: Town, world: World): Array<number> {
 export = () => {
 	for (const effect of ["failBefore", "hang", "throttle"] as const) {
 		for (const store of [undefined, TAILS_NAME]) {
-			it(`rules T5.7 and T5.8: after ${effect} of ${store ?? "all maps"}, the spill outranks the outdated entry`, () => {
+			it(`rules T5.7 and T5.8: recovery uses the newer DataStore log after the MemoryStore fault ${effect} on ${store ?? "all maps"}`, () => {
 				withTown(3, (town, world) => {
 					world.faults.add({ service: "MemoryStore", store, effect });
 					playFor(town, 45);
@@ -46,7 +46,7 @@ export = () => {
 		}
 	}
 
-	it("rule T5.8: generations return to the primary log after the outage", () => {
+	it("rule T5.8: the log moves back from the DataStore to MemoryStore after a MemoryStore outage", () => {
 		withTown(3, (town, world) => {
 			world.faults.add({ ...DOWN, until: world.now() + 20 });
 			playFor(town, 130);
@@ -57,7 +57,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.5: the spill is not emptied in the round that finds the primary log lost", () => {
+	it("rule T5.5: the DataStore log is not emptied while the MemoryStore log is missing", () => {
 		withTown(3, (town, world) => {
 			world.faults.add({ ...DOWN, store: TAILS_NAME, until: world.now() + 4 });
 			playFor(town, 45);
@@ -75,7 +75,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.6: even the first minute of a failover takes at most 12 writes a player", () => {
+	it("rule T5.6: the first minute of a MemoryStore outage costs at most 12 DataStore writes per player", () => {
 		for (const players of [1, 2, 3, 4]) {
 			for (const bytes of [0, 5000]) {
 				withTown(players, (town, world) => {
@@ -89,7 +89,7 @@ export = () => {
 		}
 	});
 
-	it("rule T3.4: profiles are saved every minute while the spill is not announced", () => {
+	it("rule T3.4: profiles are saved every minute while the MemoryStore log cannot be updated to point to the DataStore log", () => {
 		withTown(3, (town, world) => {
 			world.faults.add({ ...DOWN, store: TAILS_NAME });
 			playFor(town, 130);
@@ -97,7 +97,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.5: a server that finds its spill closed in a failover renews its locks", () => {
+	it("rule T4.5: a server without MemoryStore renews its locks and reopens its log if another server has closed that log", () => {
 		withTown(3, (town, world) => {
 			town.server.partition("MemoryStore");
 			playFor(town, 15);
@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.10: a sweep leaves the spill of a server open that has only lost MemoryStore", () => {
+	it("rule T5.10: crash cleanup does not close the DataStore log of a running server that has only lost MemoryStore", () => {
 		withTown(3, (town, world) => {
 			town.server.partition("MemoryStore");
 			playFor(town, 15);
@@ -120,7 +120,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: a taker with drivers on both kinds of backend reads an unannounced spill", () => {
+	it("rule T5.4: a server with DataStore and HTTP drivers recovers a DataStore log that MemoryStore does not point to", () => {
 		withTown(3, (town, world) => {
 			world.faults.add({ ...DOWN, store: TAILS_NAME });
 			playFor(town, 10);
@@ -133,7 +133,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: such a taker does not wait for the spill of a server that has the other backend too", () => {
+	it("rule T5.4: crash recovery of a driver on another backend does not wait for a DataStore log that hangs", () => {
 		simulate({}, (world) => {
 			const town = new Town(world, 3, { backend: otherBackend });
 			const taker = new Town(world, 0, { backend: otherBackend });
@@ -149,7 +149,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.10: a sweep from a place on another backend keeps an unannounced spill [long]", () => {
+	it("rule T5.10: crash cleanup by a place on another backend keeps a DataStore log written in a MemoryStore outage [long]", () => {
 		withTown(
 			3,
 			(town, world) => {
@@ -170,7 +170,7 @@ export = () => {
 		);
 	});
 
-	it("rule T5.7: a drop-in takes no overdue lock while the spill cannot be read", () => {
+	it("rule T5.7: a drop-in's load waits until it can read a crashed holder's DataStore log, and recovers the changes", () => {
 		simulate({}, (world) => {
 			world.faults.add(DOWN);
 			const enter = (server = world.startServer()) =>
@@ -189,7 +189,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: on another backend, small data never depend on DataStores, even after MemoryStore has failed", () => {
+	it("rule T5.4: on another backend, small changes are recovered without DataStores, even after a MemoryStore outage", () => {
 		simulate({}, (world) => {
 			const town = new Town(world, 3, { backend: otherBackend });
 			world.wait(SETTLE_SECONDS);

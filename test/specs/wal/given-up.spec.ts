@@ -5,7 +5,7 @@ import { coreOf } from "../session/inside";
 
 // Saves are rare, so a lock that is given up without the data must not leave minutes of play behind.
 export = () => {
-	it("a transaction that cannot be written, and whose player leaves, takes no earlier changes along", () => {
+	it("edits made before a failed transaction are saved when the player leaves", () => {
 		play((first, world) => {
 			const { player, profile } = first.join();
 			first.set(profile, 5);
@@ -25,7 +25,7 @@ export = () => {
 		});
 	});
 
-	it("a lock is renewed while it is not known whether a transaction is stored: what was played before it stays", () => {
+	it("edits made before an undecided transaction survive a lock renewal followed by a crash", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			first.set(profile, 5);
@@ -44,7 +44,7 @@ export = () => {
 		});
 	});
 
-	it("a trade that cannot be written on a record takes no earlier changes along", () => {
+	it("edits made before a trade that fails on the player's record are saved when the player leaves", () => {
 		play((first, world) => {
 			const one = first.join(7);
 			const two = first.join(8);

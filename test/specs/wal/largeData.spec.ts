@@ -84,7 +84,7 @@ const PRELUDES: ReadonlyArray<readonly [string, Prelude]> = [
 export = () => {
 	for (const api of APIS) {
 		for (const [title, prelude] of PRELUDES) {
-			it(`rule T5.15: a shutdown keeps a gift after ${title} (${api}) [long]`, () => {
+			it(`rule T5.15: a shutdown keeps a transfer and all other changes after ${title} (${api}) [long]`, () => {
 				inPlaza(api, (plaza, world) => {
 					const ann = giveAndClose(plaza, prelude);
 					// Wait for the quotas, since each throttled try of a join decodes megabytes.
@@ -94,7 +94,7 @@ export = () => {
 			});
 		}
 
-		it(`rule T5.6: early saves and autosaves leave the release its quota (${api}) [long]`, () => {
+		it(`rule T5.6: automatic saves of a 1.5 MB record leave enough write quota for its release (${api}) [long]`, () => {
 			inPlaza(api, (plaza, world) => {
 				const ann = giveAndClose(plaza, { stored: 1_500_000, play: rewriting(1_500_000, [5, 15]) });
 				const record = world.store(STORE).get<{ Data: { sign: string } }>(`Player_${ANN}`)!;
@@ -102,7 +102,7 @@ export = () => {
 			});
 		});
 
-		it(`rule T3.3: saves wait for a paced log, so a sign of 490 KB splits no transfer (${api}) [long]`, () => {
+		it(`rule T3.3: a save waits for a rate-limited log of 490 KB, so that a crash splits no transfer (${api}) [long]`, () => {
 			for (const seconds of [6, 9]) {
 				inPlaza(api, (plaza, world) => {
 					const [ann, giver, taker] = [ANN, 2, 3].map(plaza.join);
@@ -125,7 +125,7 @@ export = () => {
 		});
 	}
 
-	it("rule T5.15: the last log is written once, and a player who rejoins at once waits for it [long]", () => {
+	it("rule T5.15: a shutdown logs an unsaved 2.2 MB change in one write, and an immediate rejoin recovers it [long]", () => {
 		const prelude = { stored: 2_200_000, play: rewriting(2_200_000, [20]) };
 		inPlaza("drop-in", (plaza, world) => {
 			const ann = giveAndClose(plaza, prelude);
@@ -137,7 +137,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.15: a last log that fails is retried, and 0.6.0 recovers it [long]", () => {
+	it("rule T5.15: a shutdown retries its final log write, and version 0.6.0 recovers that log [long]", () => {
 		inPlaza("driver", (plaza, world) => {
 			const ann = giveAndClose(plaza, {
 				stored: 2_200_000,
@@ -151,7 +151,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.15: a driver that the game closes before the shutdown writes a last log too [long]", () => {
+	it("rule T5.15: a shutdown logs the large unsaved changes of a driver whose close had failed [long]", () => {
 		playWith({ driver: { defaults: { sign: "" } } }, (host, world) => {
 			const { profile } = host.join();
 			world.wait(SETTLE_SECONDS);
@@ -164,7 +164,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.15: no log is written that a recovering server could not close [long]", () => {
+	it("rule T5.15: a shutdown writes no log so close to 4 MB that recovery could not mark it as closed [long]", () => {
 		inPlaza("driver", (plaza, world) => {
 			const seats = [ANN, BOB].map(plaza.join);
 			world.faults.add({ service: "DataStore", store: STORE, server: plaza.server, effect: "failBefore" });

@@ -91,7 +91,7 @@ export = () => {
 		});
 	}
 
-	it("open plots do not keep the room of players who have left", () => {
+	it("the log of open non-player profiles moves to the DataStore once the players, and their MemoryStore quota, are gone", () => {
 		playWith({ attach: false }, (lobby, world) => {
 			const players = table.create(30, 0).map((_, index) => lobby.server.join(index + 1));
 			const plots = players.map(({ UserId }) => lobby.load(`Plot_${UserId}`));

@@ -24,7 +24,7 @@ function usesMemoryStore(town: Town, coins: number): boolean {
 }
 
 export = () => {
-	it("rule T5.14: small changes go to the DataStore without early saves, and survive the loss of MemoryStore", () => {
+	it('rule T5.14: with logStore "dataStore", small changes are logged in the DataStore and survive the loss of MemoryStore', () => {
 		withDataStoreLog((town, world) => {
 			expect(town.entry()!.T.isEmpty()).to.equal(true);
 			expect(town.coins("Player_1")).to.equal(0);
@@ -34,14 +34,14 @@ export = () => {
 		});
 	});
 
-	it("a server of 0.5.0 recovers that log", () => {
+	it('version 0.5.0 recovers a log written with logStore "dataStore"', () => {
 		withDataStoreLog((town, world) => {
 			town.server.crash();
 			expect(new Game(world, { release: "5aea8c09" }).attach().join(1).profile.data.coins).to.equal(5);
 		});
 	});
 
-	it("a new server keeps its first changes out of MemoryStore while its log's key is being created", () => {
+	it('with logStore "dataStore", a new server keeps changes out of MemoryStore even while its log key is being created', () => {
 		simulate({}, (world) => {
 			world.faults.add({ service: "DataStore", store: "CKTails", effect: "delay", seconds: 1.5, count: 1 });
 			const town = new Town(world, 4, { logStore: "dataStore" });
@@ -52,7 +52,7 @@ export = () => {
 		});
 	});
 
-	it("an idle server makes no DataStore write", () => {
+	it('with logStore "dataStore", an idle server makes no DataStore write', () => {
 		withDataStoreLog((_, world) => {
 			const since = world.now();
 			world.wait(120);
@@ -60,7 +60,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.14: the log uses MemoryStore while DataStores fail, and leaves it afterwards", () => {
+	it('rule T5.14: with logStore "dataStore", the log moves to MemoryStore for a DataStore outage, and back afterwards', () => {
 		withDataStoreLog((town, world) => {
 			const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 			expect(usesMemoryStore(town, 6)).to.equal(true);
@@ -71,7 +71,7 @@ export = () => {
 		});
 	});
 
-	it("one driver's option applies to the whole server, even if that driver is created later", () => {
+	it('one driver\'s logStore "dataStore" applies to the whole server, even if that driver is created later', () => {
 		withTown(4, (town) => {
 			expect(usesMemoryStore(town, 1)).to.equal(true);
 			town.run(() => town.newDriver({ name: "Guilds", logStore: "dataStore" }));
@@ -80,7 +80,7 @@ export = () => {
 		});
 	});
 
-	it("LOG_STORE applies to the whole server while either drop-in asks for it", () => {
+	it('the whole server logs to the DataStore while either drop-in sets LOG_STORE to "dataStore"', () => {
 		withTown(4, (town) => {
 			const { platform } = town.server;
 			const [store, service] = town.run(() => [createStore(platform), createService(platform)] as const);
@@ -92,7 +92,7 @@ export = () => {
 		});
 	});
 
-	it("a wrong value throws, and names the right ones", () => {
+	it("an invalid logStore or LOG_STORE throws an error that lists the valid values", () => {
 		withTown(0, (town) => {
 			const choices = '"memoryStore" or "dataStore"';
 			town.run(() => {

@@ -77,7 +77,7 @@ function released(servers: Servers, world: World) {
 
 // Rules T4a.1, T4a.4 and T4a.5: a living server whose writes fail gives its locks up through MemoryStore.
 export = () => {
-	it("a server that returns from a freeze warns of a lost edit, although it has logged the release", () => {
+	it("a server that resumes after a long freeze warns with session_lost about an edit that the next holder never got", () => {
 		playWith({}, (lobby: Game, world) => {
 			const { profile } = lobby.join();
 			world.wait(20);
@@ -96,7 +96,7 @@ export = () => {
 	});
 
 	for (const unsaved of [0, 4]) {
-		it(`rule T4a.3: a release that reaches the record after its logged copy is not a lost lock, with ${unsaved} coins unsaved`, () => {
+		it(`rule T4a.3: a slow release overtaken by a handoff through the log does not report lock_lost (${unsaved} unsaved coins)`, () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { profile } = servers.settle(s1, 5, unsaved);
@@ -112,9 +112,9 @@ export = () => {
 	}
 
 	for (const latency of PROFILES) {
-		describe(`a server whose writes fail hands over (${latency})`, () => {
+		describe(`a holder whose DataStore writes fail hands off through its log (latency: ${latency})`, () => {
 			for (const [how, fault] of OUTAGES) {
-				it(`they ${how}: the next server has everything within 6 s`, () => {
+				it(`the next server loads all changes within 6 s if the holder's writes ${how}`, () => {
 					withServers({ profile: latency }, (servers, world) => {
 						const { s1, s2 } = servers;
 						servers.settle(s1, 5, 4);
@@ -129,7 +129,7 @@ export = () => {
 				});
 			}
 
-			it("the player had left before, and the next server has just started", () => {
+			it("a newly started server loads all changes within 6 s if the player left the holder earlier", () => {
 				withServers({ profile: latency }, (servers, world) => {
 					const { player } = stall(servers);
 					servers.s1.server.leave(player);
@@ -141,7 +141,7 @@ export = () => {
 				});
 			});
 
-			it("a lost reply costs one more request", () => {
+			it("the next server asks again, and loads within 10 s, if the holder's reply is lost", () => {
 				withServers({ profile: latency }, (servers, world) => {
 					const { s1, s2 } = servers;
 					stall(servers);
@@ -156,7 +156,7 @@ export = () => {
 		});
 	}
 
-	it("a player came back and left again, and the record still has the earlier lock: the player is handed over, too", () => {
+	it("a player who rejoined and left again while the holder's writes fail is handed off with all changes", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const { player } = stall(servers);
@@ -172,7 +172,7 @@ export = () => {
 		});
 	});
 
-	it("a profile without changes is given up as well", () => {
+	it("a profile without unsaved changes is also handed off through the log while the holder's writes fail", () => {
 		withServers({}, (servers, world) => {
 			servers.settle(servers.s1, 5);
 			servers.s1.fault({ op: "UpdateAsync", effect: "failBefore" });
@@ -180,7 +180,7 @@ export = () => {
 		});
 	});
 
-	it("once the tails can be written again, locks are given up again", () => {
+	it("a handoff through the log works again after the log has recovered from an outage", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const { profile } = servers.settle(s1, 5, 1);
@@ -198,7 +198,7 @@ export = () => {
 		});
 	});
 
-	it("a lost generation costs one more request", () => {
+	it("a handoff through the log finishes within 10 s if the holder's first log write fails", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			stall(servers);
@@ -212,8 +212,8 @@ export = () => {
 		});
 	});
 
-	describe("nothing is given up", () => {
-		it("while the tails cannot be written: the lock stays, and a player who is back plays on", () => {
+	describe("a holder whose DataStore writes fail keeps the lock", () => {
+		it("while its log fails too, and a player who rejoins it gets the same profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { player, profile, outage } = stall(servers);
@@ -229,7 +229,7 @@ export = () => {
 			});
 		});
 
-		it("if its changes do not fit: they would be lost", () => {
+		it("if the changes are too large for the MemoryStore log, since a handoff would lose them", () => {
 			interface Notes extends Coins {
 				readonly notes?: string;
 			}
@@ -247,7 +247,7 @@ export = () => {
 		});
 	});
 
-	it("the logged release stays until a release is answered, and that release stores the data", () => {
+	it("a release stays in the log until the DataStore has accepted it together with the data", () => {
 		withServers({}, (servers, world) => {
 			const { s1 } = servers;
 			const outage = released(servers, world);
@@ -261,8 +261,8 @@ export = () => {
 		});
 	});
 
-	describe("the player is back on the holder, which has given the lock up", () => {
-		it("and plays on once the store has answered; the old logged release gives nothing away then", () => {
+	describe("a player who rejoins a holder that could write the release only to its log", () => {
+		it("gets the profile once the DataStore works, and other servers can no longer use that logged release", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const outage = released(servers, world);
@@ -285,7 +285,7 @@ export = () => {
 			});
 		});
 
-		it("rule T4a.3: the logged release stays meanwhile, also if the spill fails and the server crashes", () => {
+		it("rule T4a.3: loses no changes if the holder crashes while the rejoin waits and its DataStore log fails", () => {
 			playPets((shop, other, world) => {
 				shop.outage({ effect: "hang", key: keyOf(ANN) });
 				shop.outage();
@@ -303,7 +303,7 @@ export = () => {
 			});
 		});
 
-		it("and is sent away if the store does not answer in time: another server may have the record", () => {
+		it("fails to load with already_loaded after 15 s of the outage, and can still load on another server", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const outage = released(servers, world);
@@ -318,7 +318,7 @@ export = () => {
 			});
 		});
 
-		it("and is sent away as well if it is not known whether the tails were written", () => {
+		it("also fails to load with already_loaded if the response to that log write was lost", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { player } = stall(servers);
@@ -333,7 +333,7 @@ export = () => {
 			});
 		});
 
-		it("no tail gives up the new lock under which the holder takes the profile back", () => {
+		it("gets a new lock, which another server cannot take by means of the old logged release", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = released(servers, world);
@@ -355,7 +355,7 @@ export = () => {
 			});
 		});
 
-		it("and loads like anybody else if another server has the record", () => {
+		it("loads the newer data if another server has had the profile in the meantime", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { player, outage } = stall(servers);
@@ -370,7 +370,7 @@ export = () => {
 		});
 	});
 
-	it("the holder crashes after the logged release, and its reply is lost: the logged release still counts", () => {
+	it("the next server loads all changes if the holder crashes after logging a release whose reply was lost", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			released(servers, world);
@@ -381,7 +381,7 @@ export = () => {
 		});
 	});
 
-	it("two servers want the key: one has it, and hands it to the other", () => {
+	it("if two servers request a profile from a holder whose writes fail, both load its changes and one keeps it", () => {
 		withServers({}, (servers, world) => {
 			const { s2, s3 } = servers;
 			stall(servers);
@@ -392,7 +392,7 @@ export = () => {
 		});
 	});
 
-	it("the next server crashes as it takes the lock: the one after it has everything", () => {
+	it("a third server loads all changes if the second crashes right after a handoff through the log", () => {
 		withServers({}, (servers, world) => {
 			const { s2, s3 } = servers;
 			stall(servers);
@@ -403,7 +403,7 @@ export = () => {
 		});
 	});
 
-	it("a server that closes logs no release unless asked, and its players come back as after a crash", () => {
+	it("a shutdown whose saves fail logs no release, and its players are recovered as after a crash", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const friend = s1.join(8);
@@ -423,7 +423,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4a.1: the logged release from before an adoption does not count as the next one", () => {
+	it("rule T4a.1: a profile no longer counts as released in the log once a later log write omits the release", () => {
 		withServers({}, ({ s1 }) => {
 			const tails: Array<StoredTail> = [{ L: [], R: true }];
 			const source = { collect: () => tails.pop(), confirm: () => {} } as TailSource;
@@ -441,7 +441,7 @@ export = () => {
 	for (const effect of ["loseAnswer", "failBefore"] as const)
 		for (const releasesAgain of [false, true]) {
 			if (effect === "failBefore" && !releasesAgain) continue;
-			it(`rule T4a.3: a logged release does not hide a later ${releasesAgain ? "release" : "spill"} (${effect})`, () => {
+			it(`rule T4a.3: an old release in the log does not hide the changes in a later ${releasesAgain ? "release" : "DataStore log"} (${effect})`, () => {
 				playPets((shop, other, world) => {
 					const outage = shop.outage();
 					shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));

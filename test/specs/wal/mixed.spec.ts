@@ -31,7 +31,7 @@ function crashed(world: World, coins: number): Game {
 
 // A stored or sent form has a version, and builds with and without tails run side by side.
 export = () => {
-	it("a player hops between a server with tails and one without, in both directions, and loses nothing", () => {
+	it("a player moves back and forth between servers with and without a write-ahead log, and loses nothing", () => {
 		playWith(WITHOUT, (without, world) => {
 			const host = new Game(world).attach();
 			for (let hop = 0; hop < 8; hop++) {
@@ -46,7 +46,7 @@ export = () => {
 		});
 	});
 
-	it("the one with tails crashes: the other gets the tail with the lock, and that undoes nothing of what is played there", () => {
+	it("a server with handoff off recovers a crashed server's logged changes, which never overwrite its later saves", () => {
 		playWith(WITHOUT, (without, world) => {
 			const host = crashed(world, 9);
 			const there = visit(without, 9, 20);
@@ -59,7 +59,7 @@ export = () => {
 		});
 	});
 
-	it("the one without tails crashes: the other waits for the age of the lock, and has what was saved", () => {
+	it("after a server with handoff off crashes, the next waits for the lock to expire and loads the last save", () => {
 		playWith(WITHOUT, (without, world) => {
 			const host = new Game(world).attach();
 			const { profile } = without.join();
@@ -73,7 +73,7 @@ export = () => {
 		});
 	});
 
-	it("both crash in turn with the same player: nothing that was saved is undone [long]", () => {
+	it("no save is lost when servers with and without a log crash in turn with the same player [long]", () => {
 		playWith(WITHOUT, (_, world) => {
 			let coins = 0;
 			for (let round = 1; round <= 4; round++) {
@@ -87,7 +87,7 @@ export = () => {
 		});
 	});
 
-	it("tails of an unknown form are passed over: the lock is taken by its age alone, with what was saved [long]", () => {
+	it("a log in an unknown format is ignored: the load waits for the lock to expire and gets the last save [long]", () => {
 		playWith({}, (second, world) => {
 			const host = crashed(world, 9);
 			const { memory } = world.services.memory;
@@ -103,7 +103,7 @@ export = () => {
 		});
 	});
 
-	it("a message with a version is passed over", () => {
+	it("a holder ignores a release request with an unknown format version", () => {
 		withServers({}, ({ s1, s2 }, world) => {
 			const { profile } = s1.join();
 			const message = { T: "Q", D: STORE, K: KEY, R: s2.server.jobId, L: s1.lock()!.Token };

@@ -41,7 +41,7 @@ function withRichPlayer(world: World, release?: Release): Game {
 	return host;
 }
 
-/** Plays five seeds of a game that is too old for lists of spills to help. */
+/** Runs five seeds in which listing log keys finds nothing, as in a game with many deleted keys. */
 function inOldGame(body: (world: World) => void): void {
 	for (const seed of $range(1, 5)) {
 		simulate({ seed, profile: "live", switches: { otherPlayers: 30 } }, (world) => {
@@ -54,7 +54,7 @@ function inOldGame(body: (world: World) => void): void {
 // Rule T5.13.
 export = () => {
 	for (const removed of [600, 100_000]) {
-		it(`one server clears a crashed one within 30 minutes, beside ${removed} removed keys [long]`, () => {
+		it(`a crashed server's changes are saved and its log deleted within 30 minutes, despite ${removed} deleted log keys [long]`, () => {
 			withTown(8, (town, world) => {
 				addRemovedKeys(world, removed);
 				new Town(world);
@@ -66,7 +66,7 @@ export = () => {
 		});
 	}
 
-	it("so do servers that live for four minutes each, while no list of keys finds anything [long]", () => {
+	it("servers that each run for four minutes clean up after a crashed server, even if ListKeysAsync fails [long]", () => {
 		for (const seed of $range(1, 5)) {
 			const clears = (town: Town, world: World) => {
 				world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
@@ -82,7 +82,7 @@ export = () => {
 		}
 	});
 
-	it("in a fleet of 120, few servers visit a crashed one, and a restart of all takes one list of each kind [long]", () => {
+	it("120 servers that start together each list keys once, and at most 12 of them inspect a crashed server [long]", () => {
 		withTown(
 			8,
 			(town, world) => {
@@ -103,7 +103,7 @@ export = () => {
 		);
 	});
 
-	it("twelve servers without the driver do not hide a crashed one from the one that has it [long]", () => {
+	it("a crashed server's changes are saved within 30 minutes although only one of 13 servers has its driver [long]", () => {
 		inOldGame((world) => {
 			for (const _ of $range(1, 12)) new Game(world, { driver: { name: "Other" } }).attach();
 			const keeper = new Game(world).attach();
@@ -114,7 +114,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.4: the one newer server among twelve gets a refused tail, however often its player rejoins [long]", () => {
+	it("rule T4.4: logged changes that eleven servers' check rejects are saved by the twelfth, despite repeated rejoins [long]", () => {
 		inOldGame((world) => {
 			const [old] = new Array<number>(11, 0).map(() => new Game(world, POOR).attach());
 			new Game(world).attach();
@@ -130,7 +130,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.4: that sweep leaves the lock to a holder that has come back meanwhile [long]", () => {
+	it("rule T4.4: background recovery of rejected changes leaves the lock to a frozen holder that has resumed [long]", () => {
 		inOldGame((world) => {
 			world.faults.add({ service: "Messaging", op: "Deliver", effect: "drop" });
 			world.faults.add({ service: "MemoryStore", store: "CKRequests", effect: "failBefore" });
@@ -149,7 +149,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.4: refusals do not put off the sweep of the other players [long]", () => {
+	it("rule T4.4: rejecting some players' logged changes does not delay the background recovery of the others [long]", () => {
 		withTown(4, (town, world) => {
 			town.build(900, 0);
 			town.build(50, 0, [town.profiles[3]]);
@@ -164,14 +164,14 @@ export = () => {
 		});
 	});
 
-	it("rule T4.4: a refused tail waits also if its server had no spill", () => {
+	it("rule T4.4: a load returns outdated if its check rejects changes logged by a version without a DataStore log", () => {
 		simulate({}, (world) => {
 			withRichPlayer(world, "70559e7").server.crash();
 			expect(new Game(world, POOR).attach().arrive().cause?.type).to.equal("outdated");
 		});
 	});
 
-	it("a server whose spill never opened is cleared with its tails [long]", () => {
+	it("background recovery saves the changes of a crashed server that could never create its DataStore log [long]", () => {
 		inOldGame((world) => {
 			const keeper = new Game(world).attach();
 			world.wait(5);
@@ -183,7 +183,7 @@ export = () => {
 		});
 	});
 
-	it("goes by the store's clock, so a server whose own is an hour ahead is cleared in time [long]", () => {
+	it("a crashed server whose clock was an hour ahead has its changes saved within 30 minutes [long]", () => {
 		inOldGame((world) => {
 			const keeper = new Game(world).attach();
 			const skewed = new Game(world, { server: { skew: 3600 } }).attach();
@@ -195,7 +195,7 @@ export = () => {
 		});
 	});
 
-	it("an erasure takes its player's key out of the refusals, too", () => {
+	it("erase also removes the player's key from a crashed server's list of rejected logged changes", () => {
 		simulate({}, (world) => {
 			const { server } = withRichPlayer(world);
 			server.crash();
@@ -208,7 +208,7 @@ export = () => {
 		});
 	});
 
-	it("a living server stays on it, and is never due", () => {
+	it("a running server keeps renewing its entry in the server list for crash cleanup, and removes it at shutdown", () => {
 		withTown(0, ({ server }, world) => {
 			for (const _ of $range(1, 20)) {
 				world.wait(50);
@@ -219,7 +219,7 @@ export = () => {
 		});
 	});
 
-	it("a crashed server of 47c3ce2, which is not on it, is found on a page that is not the last [long]", () => {
+	it("crash cleanup finds a server of version 47c3ce2 by listing log keys, even among 600 deleted ones [long]", () => {
 		withTown(0, (_, world) => {
 			const older = new Game(world, { release: "47c3ce2" }).attach();
 			older.set(older.join().profile, 5);
@@ -233,7 +233,7 @@ export = () => {
 		});
 	});
 
-	it("tails in MemoryStore outlast nine days in which only a place without their driver runs [long]", () => {
+	it("logged changes in MemoryStore survive nine days in which only a place without their driver runs [long]", () => {
 		const lasts = (town: Town, world: World) => {
 			crashWithTails(town);
 			for (const _ of $range(1, 9)) {

@@ -9,7 +9,7 @@ import { CROWD, Plot, Town, withSpill, withTown } from "./town";
 const LIVE = { profile: "live" } as const;
 
 export = () => {
-	it("rules T1.5 and T5.1: a generation that does not fit goes whole to the spill, and all are back in 14 s", () => {
+	it("rules T1.5 and T5.1: a log too large for MemoryStore goes to the DataStore, and all players recover within 14 s", () => {
 		withSpill((town, world) => {
 			const since = world.now();
 			expect(town.crashed().wealth()).to.equal("5");
@@ -18,7 +18,7 @@ export = () => {
 		}, LIVE);
 	});
 
-	it("rule T5.1: give, leave and crash copies nothing, whenever the crash comes [long]", () => {
+	it("rule T5.1: with the log in the DataStore, a crash just after a transfer's receiver leaves duplicates nothing [long]", () => {
 		for (let tenths = 0; tenths <= 16; tenths += 2) {
 			withSpill((town, world) => {
 				const [giver, friend] = town.profiles;
@@ -38,7 +38,7 @@ export = () => {
 		}
 	});
 
-	it("rule T5.1: two drivers of a server share one generation", () => {
+	it("rule T5.1: one DataStore log holds the changes of both drivers of a server", () => {
 		withSpill((town, world) => {
 			const pets = town.another("Pets").attach();
 			pets.set(pets.profile(town.profiles[0].player!), 3);
@@ -49,7 +49,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.2: opening the spill again keeps the generation in it", () => {
+	it("rule T5.2: reopening a DataStore log that another server has closed keeps the logged changes", () => {
 		withSpill((town, world) => {
 			world.store(TAILS_NAME).set(town.server.jobId, { ...town.spill()!, X: "another" });
 			// The refused generation is no durable write, so the first one is the opening.
@@ -61,7 +61,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.3: a generation that lands again does not replace a newer one", () => {
+	it("rule T5.3: a DataStore log write that is applied a second time does not overwrite a newer one", () => {
 		withSpill((town, world) => {
 			town.spillFault({ effect: "duplicate", seconds: 5, count: 1 });
 			for (const coins of [6, 7]) {
@@ -73,7 +73,7 @@ export = () => {
 		});
 	});
 
-	it("rules T5.3 and T5.7: a generation that lands after the first lock was taken changes nothing", () => {
+	it("rules T5.3 and T5.7: a crashed server's log write changes nothing if it arrives after recovery has begun", () => {
 		withSpill((town, world) => {
 			const late = town.spillFault({ effect: "landLate", seconds: 25 });
 			town.build(6);
@@ -86,7 +86,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.3: no ninth call starts while eight hang, and the spill is used again afterwards", () => {
+	it("rule T5.3: at most eight DataStore log writes hang at once, and logging resumes afterwards", () => {
 		withSpill((town, world) => {
 			const hangs = town.spillFault({ effect: "hang" });
 			town.build(6);
@@ -99,7 +99,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: small data stay in form 1, and a peek at them reads no spill", () => {
+	it("rule T5.4: small changes are logged in MemoryStore in format 1, and peek then reads no DataStore log", () => {
 		withTown(3, (town, world) => {
 			town.build(4, 0);
 			town.beat();
@@ -111,7 +111,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: a server of an earlier release waits for a holder that has spilled, and misreads nothing", () => {
+	it("rule T5.4: a Baton version that cannot read a crashed server's DataStore log returns profile_locked", () => {
 		withSpill((town, world) => {
 			town.server.crash();
 			expect(new Game(world, { release: "70559e7" }).attach().arrive().cause?.type).to.equal("profile_locked");
@@ -119,7 +119,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.5: the refresh before the first spill keeps the last generation", () => {
+	it("rule T5.5: a crash right before the first DataStore log write recovers the last MemoryStore log", () => {
 		withTown(CROWD, (town, world) => {
 			town.build(4, 0);
 			town.beat();
@@ -130,7 +130,7 @@ export = () => {
 		});
 	});
 
-	it("rules T5.5 and T5.7: the newer place counts alone, and old tails leave the other [long]", () => {
+	it("rules T5.5 and T5.7: once the log is back in MemoryStore, the old DataStore log is ignored and later emptied [long]", () => {
 		for (const seconds of [0, 70]) {
 			withSpill((town, world) => {
 				town.build(0, 0);
@@ -142,7 +142,7 @@ export = () => {
 		}
 	});
 
-	it("rule T5.5: a later refresh of the primary log does not outrank the spill", () => {
+	it("rule T5.5: recovery uses the DataStore log even if the empty MemoryStore log was renewed after it", () => {
 		withTown(CROWD, (town, world) => {
 			town.build(4, 0);
 			town.beat();
@@ -153,7 +153,7 @@ export = () => {
 		});
 	});
 
-	it("rules T5.5 and T5.7: while the data store is down, a refresh gives a lock up with its newest tail", () => {
+	it("rules T5.5 and T5.7: a holder whose DataStore log fails hands off a player's newest changes through MemoryStore", () => {
 		for (const effect of ["failBefore", "hang"] as const) {
 			withSpill((town, world) => {
 				const other = new Town(world);
@@ -164,7 +164,7 @@ export = () => {
 		}
 	});
 
-	it("rule T5.7: no lock is taken while the spill does not answer, however old", () => {
+	it("rule T5.7: a crashed server's lock is not taken, even if expired, while its DataStore log cannot be read", () => {
 		for (const seconds of [0, 900]) {
 			withSpill((town, world) => {
 				town.server.crash();
@@ -178,7 +178,7 @@ export = () => {
 		}
 	});
 
-	it("rule T5.7: the spill counts if MemoryStore has lost the primary log, with a warning", () => {
+	it("rule T5.7: recovery uses the DataStore log, and warns, if MemoryStore has lost its own log", () => {
 		withSpill((town, world) => {
 			town.server.crash();
 			loseMap(world);
@@ -189,7 +189,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: while the spill fails, the primary log takes all that the players bring", () => {
+	it("rule T5.8: during a DataStore outage, the MemoryStore log grows to hold 800 bytes for each of 20 players", () => {
 		withTown(20, (town, world) => {
 			world.faults.add({ service: "DataStore", server: town.server, effect: "failBefore" });
 			town.build(5, 800);
@@ -198,7 +198,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: if neither place takes the generation, a warning and a metric say so, and saves come every minute", () => {
+	it("rule T5.8: if neither store accepts the log, Baton warns, reports a metric and saves every minute", () => {
 		withSpill((town, world) => {
 			town.spillFault({ effect: "failBefore" });
 			town.build(6, 40000, [town.profiles[0]]);
@@ -209,7 +209,7 @@ export = () => {
 		});
 	});
 
-	it("rule T1.2: a generation follows a heartbeat that was due while a retry made its key anew", () => {
+	it("rule T1.2: a lost MemoryStore log is recreated even if the next heartbeat overlaps a slow heartbeat retry", () => {
 		withTown(2, (town, world) => {
 			awaitBeat(town.server);
 			world.wait(0.2);
@@ -223,7 +223,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: a generation that hangs behind a slow heartbeat is warned of within 10 s of the last one", () => {
+	it("rule T5.8: a log write that hangs after a slow heartbeat is reported within 10 s of the last successful one", () => {
 		withTown(2, (town, world) => {
 			awaitBeat(town.server);
 			world.wait(0.2);
@@ -238,7 +238,7 @@ export = () => {
 		});
 	});
 
-	describe("rule T5.8: a slow note is warned of within 10 s of the last generation", () => {
+	describe("rule T5.8: a slow MemoryStore write that delays the log is reported within 10 s", () => {
 		const slowDown = ({ world, server }: Town) => {
 			world.faults.add({ service: "MemoryStore", server, op: "SetAsync", effect: "delay", seconds: 2.5 });
 			world.faults.add({ service: "MemoryStore", server, op: "UpdateAsync", effect: "delay", seconds: 5.5 });
@@ -248,7 +248,7 @@ export = () => {
 			return town.gaps.join();
 		};
 
-		it("before the first spill", () => {
+		it("if it precedes the first DataStore log write", () => {
 			withTown(CROWD, (town, world) => {
 				awaitBeat(town.server);
 				world.wait(0.2);
@@ -259,7 +259,7 @@ export = () => {
 			});
 		});
 
-		it("behind a spill, when MemoryStore has lost the primary log", () => {
+		it("if it recreates a lost MemoryStore log after a DataStore log write", () => {
 			withSpill((town, world) => {
 				town.build(6);
 				world.services.memory.memory.flush();
@@ -274,7 +274,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: a slow spill that begins to hang is warned of at its first failure [long]", () => {
+	it("rule T5.8: a slow DataStore log that starts to hang is reported at its first timeout [long]", () => {
 		withSpill((town, world) => {
 			let coins = 5;
 			const play = (seconds: number) => {
@@ -296,7 +296,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: while MemoryStore is too full for the tails, they go to the spill", () => {
+	it("rule T5.8: changes are logged in the DataStore while MemoryStore is too full for them", () => {
 		withTown(12, (town, world) => {
 			const { memory } = world.services.memory;
 			const map = town.server.platform.memoryStores.GetHashMap("Game");
@@ -312,7 +312,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.8: a server whose heartbeat never worked says so", () => {
+	it("rule T5.8: a server whose heartbeat has never worked warns with heartbeat_failing", () => {
 		simulate({}, (world) => {
 			world.faults.add({ service: "MemoryStore", effect: "failBefore" });
 			const town = new Town(world, 1);
@@ -322,7 +322,7 @@ export = () => {
 		});
 	});
 
-	it("a throttled server asks MemoryStore less often", () => {
+	it("a server makes at most 14 log requests a minute while MemoryStore throttles them", () => {
 		withTown(1, (town, world) => {
 			const throttled = world.faults.add({ service: "MemoryStore", store: TAILS_NAME, effect: "throttle" });
 			town.build(5, 0);
@@ -331,8 +331,8 @@ export = () => {
 		});
 	});
 
-	describe("rule T5.6", () => {
-		it("a few large tails are saved, so that the server stops spilling", () => {
+	describe("rule T5.6: large unsaved changes", () => {
+		it("of a single player are saved early, so that the log fits in MemoryStore again", () => {
 			withTown(12, (town) => {
 				town.build(5, 20000, [town.profiles[0]]);
 				town.beat();
@@ -342,7 +342,7 @@ export = () => {
 			});
 		});
 
-		it("a lone player who overflows every heartbeat takes 15 writes a minute at most, and loses 5 s at most", () => {
+		it("on a one-player server cost at most 15 writes a minute, and are saved within 5 s", () => {
 			withTown(
 				1,
 				(town, world) => {
@@ -358,7 +358,7 @@ export = () => {
 			);
 		});
 
-		it("generations beyond the key's throughput come less often, with a warning, and are never throttled [long]", () => {
+		it("that exceed the log key's write quota are logged less often, with log_too_large and no throttling [long]", () => {
 			withTown(CROWD, (town, world) => {
 				for (let round = 1; round <= 40; round++) {
 					town.build(round, 5000);
@@ -370,7 +370,7 @@ export = () => {
 			});
 		});
 
-		it("a generation that is too large for the spill has its profiles saved", () => {
+		it("that do not fit even the DataStore log are saved to the records instead", () => {
 			withTown(3, (town, world) => {
 				town.build(5, 300000);
 				world.wait(4);
@@ -379,7 +379,7 @@ export = () => {
 			});
 		});
 
-		it("T3.3: that save has the large change, also if an earlier generation had a small one", () => {
+		it("T3.3: that fit no log are saved in full, even if the log holds an earlier small change", () => {
 			withTown(3, (town, world) => {
 				town.build(4, 10);
 				town.beat();
@@ -389,7 +389,7 @@ export = () => {
 			});
 		});
 
-		it("large migrated data are saved as loaded, and never make a tail", () => {
+		it("made by a migration are saved right after the load, without using the DataStore log", () => {
 			simulate({}, (world) => {
 				world.store(STORE).set(KEY, recordWith({ coins: 1, building: string.rep("b", 100000) }));
 				const migrate = (data: unknown) => ({ ...(data as Plot), coins: 2 });
@@ -403,7 +403,7 @@ export = () => {
 		});
 	});
 
-	it("failed saves leave three versions in doubt at most, however long the outage", () => {
+	it("the log tracks at most three possible stored versions however many saves fail, and recovery gets the newest data", () => {
 		for (const effect of ["failBefore", "loseAnswer"] as const) {
 			withTown(1, (town, world) => {
 				const [profile] = town.profiles;

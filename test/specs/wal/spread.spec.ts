@@ -17,7 +17,7 @@ function slowClock({ clocks, world }: Server) {
 
 // Rule T1.3.
 export = () => {
-	it("tails are prepared over frames, and are still of one instant while all players change in every frame", () => {
+	it("a log write prepared over several frames captures all players at one moment, although they change every frame", () => {
 		withTown(
 			PLAYERS,
 			(town, world) => {

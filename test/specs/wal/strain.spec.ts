@@ -41,7 +41,7 @@ function playWithin(world: World, changes: Partial<Strain>, playSeconds: number)
 // Rule 3.5.
 export = () => {
 	for (const [name, strain] of pairs(STRAINS)) {
-		it(`with ${name}, a hop loses nothing, and the players of a crashed server are in soon [long]`, () => {
+		it(`with ${name}, a handoff loses nothing, and a crashed server's players load within a minute [long]`, () => {
 			for (const seed of $range(1, 3))
 				simulate({ seed, profile: "live" }, (world) => playWithin(world, strain, 4 * seed));
 		});
@@ -49,7 +49,7 @@ export = () => {
 
 	// Seeds 39007401 and 39008280 of the search: a look came just too early to prove anything, and took 4 s.
 	for (const memorySeconds of [1.7, 1.8, 1.9, 2]) {
-		it(`with MemoryStore ${memorySeconds} s late, a server that has just had a hop lets a crashed one's players in soon [long]`, () => {
+		it(`with MemoryStore ${memorySeconds} s late, a crashed server's players load within 30 s right after a handoff [long]`, () => {
 			for (const seed of $range(1, 40))
 				simulate({ seed, profile: "live" }, (world) =>
 					playWithin(world, { memorySeconds, isFresh: false }, 0.37 * seed),
@@ -58,7 +58,7 @@ export = () => {
 	}
 
 	for (const stage of ["arrive", "respond"] as const) {
-		it(`rule 0.4: a cancel and its check, each 4 s late to ${stage}, do not count as unanswered`, () => {
+		it(`rule 0.4: a load of a locked key returns profile_locked, not a timeout, if each request is 4 s late to ${stage}`, () => {
 			simulate({ profile: "live", switches: { updateCache: "off" } }, (world) => {
 				const [holder, other] = [new Game(world), new Game(world)];
 				holder.run(() => holder.driver.load("a")).unwrap();
@@ -73,7 +73,7 @@ export = () => {
 		});
 	}
 
-	it("rule 0.4: a freeze before a cancel does not lengthen the wait for its check", () => {
+	it("rule 0.4: a load of a locked key that is interrupted by a 50 s freeze fails within 15 s of resuming", () => {
 		simulate({ profile: "live" }, (world) => {
 			const [holder, other] = [new Game(world), new Game(world)];
 			holder.load();
@@ -89,7 +89,7 @@ export = () => {
 		});
 	});
 
-	it("a load outlasts a proof that slow services draw out [long]", () => {
+	it("a load does not fail with profile_locked while slow services delay its detection of a crash [long]", () => {
 		withSpill((town, world) => {
 			slowDown(world, "MemoryStore", 1.9, "arrive");
 			slowDown(world, "DataStore", 3.7, "arrive");
@@ -100,7 +100,7 @@ export = () => {
 		});
 	});
 
-	it("a proof outlasts slow looks that wait for the taker's own heartbeat [long]", () => {
+	it("with slow services, the first write after a crash is confirmed takes the lock [long]", () => {
 		for (const pause of $range(0, 11))
 			withTown(3, (town, world) => {
 				const taker = new Town(world);
@@ -121,7 +121,7 @@ export = () => {
 			});
 	});
 
-	it("a crowd gets its spilled tails although data stores are 4 s late [long]", () => {
+	it("all players of a crashed server recover from its DataStore log within 60 s although requests are 4 s late [long]", () => {
 		withSpill((town, world) => {
 			slowDown(world, "DataStore", 4);
 			const since = world.now();
@@ -131,7 +131,7 @@ export = () => {
 	});
 
 	for (const when of ["", " after another driver was closed"])
-		it(`generations in the spill count although data stores are 4 s late${when}: a leaver's gift is whole [long]`, () => {
+		it(`with DataStore requests 4 s late${when}, a crash right after a release recovers all players to one moment [long]`, () => {
 			withSpill((town, world) => {
 				if (when !== "")
 					town.run(() =>
@@ -151,7 +151,7 @@ export = () => {
 			});
 		});
 
-	it("a closing server does not spend its time on a spill that was slow, and hangs now [long]", () => {
+	it("a shutdown saves all players in time although its slow DataStore log has started to hang [long]", () => {
 		withSpill((town, world) => {
 			slowDown(world, "DataStore", 5, "arrive");
 			for (const coins of $range(6, 17)) {
@@ -168,7 +168,7 @@ export = () => {
 		});
 	});
 
-	it("a late heartbeat is no failed one: its locks keep their flags, and nobody is warned", () => {
+	it("heartbeats that are 2 s late cause no extra write to a record and no warning", () => {
 		withTown(2, (town, world) => {
 			const { Seq } = town.lock("Player_1")!;
 			slowDown(world, "MemoryStore", 2);
@@ -177,7 +177,7 @@ export = () => {
 		});
 	});
 
-	it("a heartbeat that hangs is sent again, also soon after a late one", () => {
+	it("a heartbeat that hangs soon after a slow one is retried, and causes no extra write to a record", () => {
 		withTown(2, (town, world) => {
 			const { Seq } = town.lock("Player_1")!;
 			const beats = { service: "MemoryStore", op: "SetAsync", count: 1 } as const;
@@ -189,7 +189,7 @@ export = () => {
 		});
 	});
 
-	it("a join still gives up on a living holder after lockWaitSeconds", () => {
+	it("with a slow MemoryStore, a join still returns profile_locked after lockWaitSeconds if the holder is alive", () => {
 		simulate({ seed: 1, profile: "live" }, (world) => {
 			slowDown(world, "MemoryStore", 2);
 			const [holder, other] = [new Game(world).attach(), new Game(world).attach()];
@@ -200,7 +200,7 @@ export = () => {
 		});
 	});
 
-	it("tails that outgrow a full MemoryStore go to the spill [long]", () => {
+	it("a log that outgrows a full MemoryStore moves to the DataStore, and is recovered after a crash [long]", () => {
 		withTown(8, (town, world) => {
 			const other = new Town(world);
 			town.build(1, 0);

@@ -18,7 +18,7 @@ function inBothPlaces(body: (town: Town, world: World) => void): void {
 }
 
 export = () => {
-	it("rule T5.9: a server that closes leaves nothing in either store", () => {
+	it("rule T5.9: a clean shutdown removes the server's log from MemoryStore and the DataStore", () => {
 		inBothPlaces((town, world) => {
 			town.server.shutdown();
 			world.wait(5);
@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.9: it leaves both if a release is not answered [long]", () => {
+	it("rule T5.9: a shutdown whose releases fail keeps its log, so that the changes are recovered [long]", () => {
 		inBothPlaces((town, world) => {
 			town.fault({ effect: "failBefore" });
 			town.server.shutdown();
@@ -36,8 +36,8 @@ export = () => {
 		});
 	});
 
-	describe("rule T5.10: the sweep", () => {
-		it("stores the tails of a crashed server whose players never return, and removes it [long]", () => {
+	describe("rule T5.10: the background sweep for crashed servers", () => {
+		it("saves the logged changes of players who never return, unlocks them, and deletes the log [long]", () => {
 			inBothPlaces((town, world) => {
 				town.server.crash();
 				world.wait(30);
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("warns if MemoryStore has lost the primary log, since no later load can tell [long]", () => {
+		it("warns with log_missing if MemoryStore has lost the crashed server's log [long]", () => {
 			for (const isLost of [false, true]) {
 				withTown(8, (town, world) => {
 					town.build(5, 0);
@@ -69,7 +69,7 @@ export = () => {
 			}
 		});
 
-		it("removes nothing until every record has its tail, and another server goes on [long]", () => {
+		it("keeps the log until every record is saved, so that another server can finish [long]", () => {
 			inBothPlaces((town, world) => {
 				town.server.crash();
 				const failing = new Town(world);
@@ -84,7 +84,7 @@ export = () => {
 			});
 		});
 
-		it("leaves the tails of a driver that it lacks, for 30 days", () => {
+		it("keeps the logged changes of a driver that it lacks for 30 days, and then drops them with a warning", () => {
 			const lacking = (town: Town, world: World) => {
 				town.server.crash();
 				const first = new Town(world, 0, { name: "Other" });
@@ -100,7 +100,7 @@ export = () => {
 			withSpill(lacking, { maxSeconds: 40 * 86400 });
 		});
 
-		it("leaves the tails of a driver that it has only in memory", () => {
+		it("keeps the logged changes of a driver that it has only on the memory backend", () => {
 			withTown(2, (town, world) => {
 				town.build(5, 0);
 				town.beat();
@@ -112,7 +112,7 @@ export = () => {
 			});
 		});
 
-		it("clears many crashed servers with about half of the MemoryStore units that one player brings", () => {
+		it("cleans up 20 crashed servers with at most 65 MemoryStore reads a minute", () => {
 			withTown(0, (town, world) => {
 				const crashed = [town, ...new Array<number>(19, 0).map(() => new Town(world))];
 				world.wait(2);
@@ -130,7 +130,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a tail that its own check refuses to a version of the game that accepts it", () => {
+		it("keeps logged changes that its check rejects, for a version of the game that accepts them", () => {
 			withTown(1, (town, world) => {
 				town.build(5, 0);
 				town.beat();
@@ -141,7 +141,7 @@ export = () => {
 			});
 		});
 
-		it("rule 3.3: takes no lock for a waiting player once its holder beats again", () => {
+		it("rule 3.3: does not take a lock if the holder's heartbeat resumes during the recovery", () => {
 			withTown(1, (town, world) => {
 				town.build(5, 0);
 				town.beat();
@@ -183,7 +183,7 @@ export = () => {
 			}
 		});
 
-		it("takes nothing from a server that was cut off for a while, which is covered again afterwards [long]", () => {
+		it("kicks nobody from a temporarily disconnected server, whose log works again afterwards [long]", () => {
 			withSpill((town, world) => {
 				new Town(world);
 				town.server.partition();
@@ -198,7 +198,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.11: erase takes the tail out of both places, and leaves those of the others", () => {
+	it("rule T5.11: erase removes the player's changes from both logs, and keeps those of other players", () => {
 		inBothPlaces((town, world) => {
 			town.server.crash();
 			const tool = new Game(world);
@@ -211,7 +211,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.11: a living holder goes on without the erased player", () => {
+	it("rule T5.11: erase ends the player's session on a running server, which keeps logging the others", () => {
 		withSpill((town, world) => {
 			const tool = new Town(world);
 			tool.run(() => tool.driver.erase(CROWD)).unwrap();
@@ -224,7 +224,7 @@ export = () => {
 		});
 	});
 
-	it("a tail counts once: a record that is reverted to what the crash left stays so [long]", () => {
+	it("logged changes are not applied again if a recovered record is reverted to its state at the crash [long]", () => {
 		inBothPlaces((town, world) => {
 			const left = town.record();
 			const other = town.crashed();
@@ -236,7 +236,7 @@ export = () => {
 		});
 	});
 
-	it("a driver that was never attached takes a stale lock with its tail", () => {
+	it("an unattached driver takes an expired lock and recovers the logged changes", () => {
 		inBothPlaces((town, world) => {
 			town.server.crash();
 			world.wait(1200);
@@ -244,7 +244,7 @@ export = () => {
 		});
 	});
 
-	it("it takes no lock from a living server whose saves stall", () => {
+	it("an unattached driver does not take the expired lock of a running server whose saves fail", () => {
 		withTown(USER, (town, world) => {
 			town.fault({ effect: "failBefore" });
 			world.wait(700);
@@ -252,7 +252,7 @@ export = () => {
 		});
 	});
 
-	it("it gets a stale lock that a living server holds without a session", () => {
+	it("an unattached driver gets an expired lock that a running server holds without a session", () => {
 		withTown(USER, (town, world) => {
 			const locked = town.record();
 			town.release(town.profiles[USER - 1]).unwrap();
@@ -262,7 +262,7 @@ export = () => {
 		});
 	});
 
-	it("its message reaches a player in play within 3 s", () => {
+	it("an unattached driver's message reaches an online player within 3 s", () => {
 		withTown(
 			0,
 			(_, world) => {
@@ -281,7 +281,7 @@ export = () => {
 		);
 	});
 
-	it("a join uses its whole wait to read the tail of a stale lock, and warns if it goes without", () => {
+	it("a join retries reading an expired lock's log until its timeout, and then loads without it and warns", () => {
 		for (const [seconds, coins] of [
 			[12, 5],
 			[60, 0],
@@ -299,7 +299,7 @@ export = () => {
 		}
 	});
 
-	it("peek shows the tail of a living and of a crashed server, and writes nothing", () => {
+	it("peek includes the logged changes of a running or crashed server, and writes nothing", () => {
 		inBothPlaces((town, world) => {
 			const tool = new Game(world);
 			const peeked = () => tool.run(() => tool.driver.peek(USER)).unwrap()!.coins;
@@ -311,7 +311,7 @@ export = () => {
 		});
 	});
 
-	it("peek is not thrown back by a save between its reads of the record and the tail", () => {
+	it("peek returns current data even if a save happens between its reads of the record and the log", () => {
 		withTown(USER, (town, world) => {
 			town.build(5, 0);
 			town.beat();

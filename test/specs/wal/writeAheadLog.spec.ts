@@ -17,7 +17,7 @@ function inBoth(body: (world: World, profile: LatencyProfileName) => void): void
 
 // Tails: what a crash takes from players.
 export = () => {
-	it("rule T4.3: after a crash, players get what they had at the last beat, in 13 s at most, also on a server that has just started", () => {
+	it("rule T4.3: after a crash, a newly started server recovers a player's logged changes within 13 s", () => {
 		inBoth((world, profile) => {
 			const first = new Game(world).attach();
 			const joined = first.join();
@@ -34,7 +34,7 @@ export = () => {
 		});
 	});
 
-	it("an error while tails are made leaves them for the next generation", () => {
+	it("if building a log write throws, the next log write includes its changes", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			world.wait(SETTLE_SECONDS);
@@ -57,7 +57,7 @@ export = () => {
 		});
 	});
 
-	it("a patch that cannot be made costs nobody anything: the tail has the whole data", () => {
+	it("if computing a profile's diff throws, its whole data is logged and no player loses changes", () => {
 		play((first, world) => {
 			const [one, other] = [first.join(1).profile, first.join(2).profile];
 			world.wait(SETTLE_SECONDS);
@@ -79,7 +79,7 @@ export = () => {
 		});
 	});
 
-	it("while tails cannot be written for whatever reason, players are saved every minute", () => {
+	it("players are saved every minute while every log write throws", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			world.wait(SETTLE_SECONDS);
@@ -91,7 +91,7 @@ export = () => {
 		});
 	});
 
-	it("a list with a number that is not finite, as a record may hold it, takes no tail from anybody", () => {
+	it("NaN in a loaded array does not prevent any player's changes from being logged", () => {
 		playWith<{ coins: number; scores?: ReadonlyArray<number> }>({}, (first, world) => {
 			world.store(STORE).set(KEY, { ...recordOf(0), Data: { coins: 0, scores: [3, 0 / 0, 5] } });
 			const { profile } = first.join();
@@ -107,7 +107,7 @@ export = () => {
 		});
 	});
 
-	it("changes since the last generation are lost, and nothing else", () => {
+	it("a crash loses only the changes made since the last log write", () => {
 		play((first, world) => {
 			const joined = first.join();
 			first.set(joined.profile, 3);
@@ -121,7 +121,7 @@ export = () => {
 		});
 	});
 
-	it("rule T2.1: a save landed without an answer before the crash: the older tail does not undo it", () => {
+	it("rule T2.1: older logged changes do not overwrite a save whose response was lost before the crash", () => {
 		play((first, world) => {
 			const joined = first.join();
 			first.set(joined.profile, 3);
@@ -138,7 +138,7 @@ export = () => {
 		});
 	});
 
-	it("rule T3.1: a gift in two updates right before a crash is neither doubled nor lost [long]", () => {
+	it("rule T3.1: a transfer right before a crash is neither duplicated nor lost [long]", () => {
 		for (let seed = 1; seed <= 40; seed++) {
 			simulate({ seed, profile: seed % 2 === 0 ? "fast" : "live" }, (world) => {
 				const first = new Game(world).attach();
@@ -165,7 +165,7 @@ export = () => {
 		}
 	});
 
-	it("a server that was taken for dead does not say that changes are lost if the next server has them", () => {
+	it("onLockLost reports changes as unsure, not lost, if they were recovered from the log while the server was frozen", () => {
 		play((first, world) => {
 			const second = new Game(world).attach();
 			const { profile } = first.join();
@@ -183,7 +183,7 @@ export = () => {
 		});
 	});
 
-	it("a save writes no tails where nobody else has changed anything, and does where somebody has", () => {
+	it("a save first writes the log only if another profile has also changed", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			const friend = first.join(8).profile;
@@ -208,7 +208,7 @@ export = () => {
 		});
 	});
 
-	it("on a large server, saves that begin within half a second share one generation [long]", () => {
+	it("on a server with 500 players, 20 saves within a second cause at most three log writes [long]", () => {
 		play((first, world) => {
 			const profiles = new Array<ReturnType<typeof first.join>["profile"]>();
 			for (const coming of new Array<number>(500, 0).map((_, index) => first.coming(index + 1))) {
@@ -229,7 +229,7 @@ export = () => {
 		});
 	});
 
-	it("rule T1.2: if MemoryStore has lost a server's tails, they never come back without a beat before them", () => {
+	it("rule T1.2: a log that MemoryStore has lost is recreated only after the server's heartbeat", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			const friend = first.join(8).profile;
@@ -253,7 +253,7 @@ export = () => {
 		});
 	});
 
-	it("rule T1.2: a late generation does not replace a newer one", () => {
+	it("rule T1.2: a log write that is applied late does not overwrite a newer one", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			world.wait(SETTLE_SECONDS);
@@ -273,7 +273,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.2: once one player of a crashed server is back, the others wait about a second, on whatever server", () => {
+	it("rule T4.2: once one player of a crashed server is recovered, the others load within 1.5 s on any server", () => {
 		play((first, world) => {
 			first.join(7);
 			const { profile } = first.join(8);
@@ -289,7 +289,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.5: a living server that finds its tails closed opens them again, and renews its locks at once", () => {
+	it("rule T4.5: a running server whose log another server has closed reopens it and renews its locks", () => {
 		play((first, world) => {
 			const second = new Game(world).attach();
 			const { profile } = first.join();
@@ -306,7 +306,7 @@ export = () => {
 		});
 	});
 
-	it("rule T2.2: the lock's renewal during a stuck trade stores the tail that it ends [long]", () => {
+	it("rule T2.2: a lock renewal during a stuck trade also saves the changes from before the trade [long]", () => {
 		play((first, world) => {
 			const [one, other] = [first.join(1).profile, first.join().profile];
 			world.wait(SETTLE_SECONDS);
@@ -323,7 +323,7 @@ export = () => {
 		});
 	});
 
-	it("a takeover whose answer is lost is reported all the same", () => {
+	it("a load warns that it took a crashed server's lock even if that write's response was lost", () => {
 		play((first, world) => {
 			first.join();
 			world.wait(SETTLE_SECONDS);
@@ -335,7 +335,7 @@ export = () => {
 		});
 	});
 
-	it("rule T2.3: a transaction that was stored without an answer is not undone by tails that are made meanwhile", () => {
+	it("rule T2.3: crash recovery from the log does not undo a stored transaction whose response was lost", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			world.wait(SETTLE_SECONDS);
@@ -352,7 +352,7 @@ export = () => {
 		});
 	});
 
-	it("an idle server writes its primary log once, and then only every hour", () => {
+	it("an idle server makes no log request in ten minutes", () => {
 		play((first, world) => {
 			first.join();
 			world.wait(SETTLE_SECONDS);
@@ -384,7 +384,7 @@ export = () => {
 		});
 	}
 
-	it("a transaction of many profiles waits once for the tails, and not once for each", () => {
+	it("a transaction of ten profiles waits for the log once, not once per profile", () => {
 		play((first, world) => {
 			const profiles = new Array<ReturnType<typeof first.join>["profile"]>();
 			for (let user = 1; user <= 10; user++) profiles.push(first.join(user).profile);
@@ -410,7 +410,7 @@ export = () => {
 		});
 	});
 
-	describe("rule T4.4: a load that fails only because of the tail goes without it", () => {
+	describe("rule T4.4: a crashed server's logged changes that the next server rejects", () => {
 		const isPoor = (value: unknown) => (value as Coins).coins < 100;
 		const migrate = (data: unknown) => (isPoor(data) ? data : error("too rich"));
 		const drivers = { check: { check: isPoor }, migration: { migrations: [{ name: "poor", migrate }] } };
@@ -429,7 +429,7 @@ export = () => {
 					body(second, second.arrive());
 				});
 
-			it(`the ${what} refuses the tail: after ten minutes the player gets in with what was saved`, () => {
+			it(`block the load for ten minutes if they fail its ${what}, and are then dropped with a warning`, () => {
 				comesBack(5, (second, { player, cause }) => {
 					expect(cause?.type).to.equal("outdated");
 					const since = second.world.now();
@@ -440,11 +440,11 @@ export = () => {
 				});
 			});
 
-			it(`the ${what} refuses the tail: a server that accepts it gets it`, () => {
+			it(`are recovered by a load on another server that lacks the failing ${what}`, () => {
 				comesBack(5, ({ world }) => expect(new Game(world).attach().join().profile.data.coins).to.equal(900));
 			});
 
-			it(`the ${what} refuses the tail: the next sweep of such a server stores it, before the ten minutes are over`, () => {
+			it(`are saved in the background within ten minutes by a server that lacks the failing ${what}`, () => {
 				comesBack(5, (second) => {
 					new Game(second.world).attach();
 					second.world.wait(500);
@@ -452,7 +452,7 @@ export = () => {
 				});
 			});
 
-			it(`the ${what} refuses the saved data, too: the record gets the tail, and waits for a version that takes it`, () => {
+			it(`are written to the record, and the load fails, if the saved data fails the ${what} too`, () => {
 				comesBack(200, (second, { profile }) => {
 					expect(profile).to.equal(undefined);
 					expect(second.coins()).to.equal(900);
@@ -461,7 +461,7 @@ export = () => {
 		}
 	});
 
-	it("rule T4.4: a check that throws refuses nothing: what was played is there once the check works", () => {
+	it("rule T4.4: a check that throws during crash recovery fails the load but keeps the logged changes", () => {
 		play((first, world) => {
 			const { profile } = first.join();
 			world.wait(SETTLE_SECONDS);
@@ -482,7 +482,7 @@ export = () => {
 		});
 	});
 
-	it("a record that was edited after the crash, so that the tail does not fit it any more, can be loaded", () => {
+	it("a record that was edited after a crash loads with a warning if the logged changes no longer apply to it", () => {
 		playWith<{ coins: number; pets?: { [name: string]: number } }>({}, (first, world) => {
 			const { profile } = first.join();
 			first.run(() => profile.update((data) => ({ ...data, pets: { cat: 1, dog: 2 } })));
