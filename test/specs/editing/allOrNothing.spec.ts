@@ -41,7 +41,7 @@ const HELPERS: Record<string, (scene: Scene) => () => Result<unknown>> = {
 
 export = () => {
 	for (const [way, [call, wrapper]] of pairs(CALLS))
-		it(`rule E28: ${way} changes nothing if a helper's edit is rejected, and reports that cause`, () => {
+		it(`rule E28: with allOrNothing, ${way} changes nothing if a nested edit is rejected, and returns that cause`, () => {
 			for (const [name, prepare] of pairs(HELPERS))
 				withScene({ ...OPTION, maxBytes: 1000 }, (scene) => {
 					const helper = prepare(scene);
@@ -65,7 +65,7 @@ export = () => {
 				});
 		});
 
-	it("fails an update, a lockless edit and decide too", () =>
+	it("with allOrNothing, a rejected nested edit also fails an update, a lockless edit and an escrow's decide", () =>
 		withScene(OPTION, (scene) => {
 			const { ann, bob, lobby } = scene;
 			const guild = scene.guild();
@@ -87,7 +87,7 @@ export = () => {
 			scene.expectCoins("50, 50, 50");
 		}));
 
-	it("declines a product whose only edit is rejected, but lets one exceed maxBytes", () =>
+	it("with allOrNothing, a purchase is not granted if its nested edit is rejected, but may exceed maxBytes", () =>
 		withScene({ ...OPTION, maxBytes: 1000 }, (scene) => {
 			must(!scene.buy(() => scene.ann.increment("Coins" as "coins", 100)), "the product was granted");
 			scene.expectWarnings("edit_rejected", "purchase_deferred");
@@ -99,7 +99,7 @@ export = () => {
 			same(scene.bob.data.pets.size(), 1, "the pets");
 		}));
 
-	it("leaves strict and the default as they are, and names the option in their warning", () => {
+	it("without allOrNothing, a commit succeeds despite a rejected nested edit, and the warning suggests the option", () => {
 		for (const strict of [true, false])
 			forEachWay(COMMITS, { strict }, (scene, run) => {
 				run((data) => {
@@ -112,7 +112,7 @@ export = () => {
 			});
 	});
 
-	it("lets the function's own driver decide, or for a commit any listed one", () =>
+	it("allOrNothing applies if the outer edit's driver has it, or the driver of any profile passed to a commit", () =>
 		withScene({}, (scene) => {
 			const { ann, bob } = scene;
 			const plot = plotsOf(scene, OPTION).load("Plot").unwrap();
@@ -129,7 +129,7 @@ export = () => {
 			same(`${plot.data.coins} ${plot.data.xp}`, "50 2", "the plot");
 		}));
 
-	it("fails only a listener's own edit if the rejection is in that listener", () =>
+	it("with allOrNothing, a rejection inside an onChanged listener fails the listener's edit, not the one that fired it", () =>
 		withScene({ ...OPTION, maxBytes: 1000 }, (scene) => {
 			const { ann, bob, cat } = scene;
 			const guild = scene.guild();
@@ -150,7 +150,7 @@ export = () => {
 			same(`${ann.data.coins} ${guild.data!.coins} ${ann.data.xp}`, "48 52 0", "the coins and the xp");
 		}));
 
-	it("only warns in a message and in give, also in their nested calls", () =>
+	it("with allOrNothing, a rejected nested edit does not fail a message or an escrow's give", () =>
 		forEachWay(DELIVERIES, OPTION, (scene, run) => {
 			run((data) => {
 				data.coins += 1;
@@ -163,7 +163,7 @@ export = () => {
 			same(scene.lobby.warned("function around it"), 0, "the warnings that name the option");
 		}));
 
-	it("keeps a transfer in a final handler whole, whichever profile is released first", () => {
+	it("with allOrNothing, a transfer in onReleasing is atomic whichever profile is released first", () => {
 		for (const isPlotFirst of [true, false])
 			withScene(OPTION, (scene) => {
 				const { ann, lobby } = scene;
@@ -181,7 +181,7 @@ export = () => {
 			});
 	});
 
-	it("implies strict, and throws beside strict: false", () =>
+	it("allOrNothing implies strict, and the constructor throws if it is combined with strict: false", () =>
 		withScene(OPTION, (scene) => {
 			thrownBy(() => scene.ann.edit((data) => --data.coins < 0), "which allOrNothing rejects");
 			thrownBy(() => plotsOf(scene, { ...OPTION, strict: false }), 'remove "strict"');
@@ -193,7 +193,7 @@ export = () => {
 			to.increment("coins", 10);
 		};
 
-		it("warns once a rerun has changed that profile again", () => {
+		it("warns with edit_repeated once a flush reruns it and changes that profile again", () => {
 			for (const strict of [true, false])
 				withScene({ strict }, (scene) => {
 					const guild = scene.guild();
@@ -234,7 +234,7 @@ export = () => {
 				scene.expectWarnings();
 			}));
 
-		it("does not warn if each call changes it only once", () =>
+		it("does not warn if no rerun changes that profile a second time", () =>
 			withScene({}, (scene) => {
 				const guild = scene.lobby.driver.lockless("Guild").unwrap();
 				const count = (data: object) => ({ ...(data as Data), xp: scene.bob.increment("xp", 1).unwrap().xp });

@@ -33,7 +33,7 @@ export = () => {
 		}
 	});
 
-	it("so does TradeAsync, also with a message", () => {
+	it("TradeAsync commits and warns with cancel_ignored if its function returns a string or { success = false }", () => {
 		withScene({}, (scene) => {
 			const store = create(scene.lobby.server.platform).New("Tables", { coins: 0 });
 			const profile = store.StartSessionAsync("a");
@@ -44,7 +44,7 @@ export = () => {
 		});
 	});
 
-	it("a failure after changing one side warns, and does not throw with strict", () => {
+	it("a function that changes data and returns { success = false } keeps the change and warns, even with strict", () => {
 		const others: Ways = {
 			product: (scene, change) => scene.buy(change),
 			take: (scene, change) => scene.sell(change),
@@ -56,14 +56,14 @@ export = () => {
 		});
 	});
 
-	it("a message or give that only returns a failure warns", () => {
+	it("a message or give that changes nothing and returns { success = false } causes a warning", () => {
 		forEachWay(DELIVERIES, {}, (scene, run) => {
 			run(() => FAILURE);
 			expectText(scene.lobby.server.warnings.join(), "changed nothing");
 		});
 	});
 
-	it("a success, or a value that the function has stored, is silent", () => {
+	it("returning { success = true }, or a value that was just assigned to the draft, causes no warning", () => {
 		forEachWay({ ...EDITS, ...COMMITS }, { strict: true }, (scene, run) => {
 			run((data) => [data.coins--, { success: true }][1]);
 			for (const value of ["King", FAILURE])
@@ -72,7 +72,7 @@ export = () => {
 		});
 	});
 
-	it("the string of a ctx.edit is silent if the transaction cancels", () => {
+	it("a ctx.edit that returns a string causes no warning if the transaction then cancels", () => {
 		withScene({}, (scene) => {
 			transaction([scene.ann], (ctx) => {
 				ctx.edit(scene.ann, () => "too poor");

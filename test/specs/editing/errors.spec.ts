@@ -32,20 +32,20 @@ export = () => {
 		});
 	});
 
-	it("such an error reaches the caller unchanged", () => {
+	it("an error whose __tostring throws reaches the caller of an edit or commit unchanged", () => {
 		forEachWay({ ...EDITS, ...COMMITS }, {}, (_, run) => {
 			same(pcall(run, () => error(UNPRINTABLE))[1] === UNPRINTABLE, true, "the error's identity");
 		});
 	});
 
-	it("such an error causes the usual warning in a product, message or give", () => {
+	it("an error whose __tostring throws still causes a warning in a product, message or give", () => {
 		forEachWay({ ...DELIVERIES, product: OTHERS.product }, {}, (scene, run) => {
 			run(() => error(UNPRINTABLE));
 			expectText(scene.lobby.server.warnings.join(), "an error whose __tostring fails");
 		});
 	});
 
-	it("a draft that outlives the outermost run is reported as a bug, and closed", () => {
+	it("a draft that is still open after the outermost edit is closed and reported as an internal error", () => {
 		let isClosed = false;
 		const [, problem] = pcall(withScene, {}, ({ ann }) => {
 			openDrafts.push(unownedDraft({}, () => (isClosed = true)));
@@ -55,7 +55,7 @@ export = () => {
 		same(isClosed, true, "the close");
 	});
 
-	it("a library function's write to frozen data names the game's line", () => {
+	it("the error for an array method on frozen data includes the calling script's location", () => {
 		withScene({ starter: { pets: [{ name: "cat" }] } }, ({ ann }) => {
 			const sell = () => ann.update((data) => ((data as Data).pets.shift() && data)!);
 			thrownBy(sell, "readonly table", "errors.spec:");

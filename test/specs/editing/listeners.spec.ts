@@ -19,7 +19,7 @@ const WRAPPERS: Ways = {
 
 export = () => {
 	for (const isLockless of [false, true]) {
-		it(`a listener's edit of a ${isLockless ? "lockless" : "locked"} profile delivers both events in order`, () => {
+		it(`if an onChanged listener edits its ${isLockless ? "lockless" : "locked"} profile, all listeners get both events in order`, () => {
 			withScene({}, (scene) => {
 				const [first, second] = isLockless ? [scene.guild(), scene.guild()] : [scene.ann, scene.ann];
 				const heard = new Array<string>();
@@ -64,7 +64,7 @@ export = () => {
 		});
 	});
 
-	it("once and disconnect hold for events that are already queued", () => {
+	it("once and disconnect also apply to onChanged events that are already queued", () => {
 		withScene({}, ({ ann }) => {
 			const heard = new Array<number>();
 			ann.onChanged.once(() => ann.increment("coins", 1));
@@ -75,7 +75,7 @@ export = () => {
 		});
 	});
 
-	it("a flagged listener runs once for each change of others, also if it edits inside another function", () => {
+	it("a listener with a re-entrancy flag runs once per outside change, even if it edits inside another edit", () => {
 		forEachWay(WRAPPERS, {}, (scene, run) => {
 			const { ann } = scene;
 			scene.guild();
@@ -87,7 +87,7 @@ export = () => {
 		});
 	});
 
-	it("a flagged listener hears a later listener's edit once it has returned", () => {
+	it("a listener with a re-entrancy flag receives a later listener's edit after it has returned", () => {
 		withScene({}, ({ ann }) => {
 			ann.onChangeOf(
 				({ coins }) => coins,
@@ -99,7 +99,7 @@ export = () => {
 		});
 	});
 
-	it("a flagged listener that edits twice still ends with the latest data, and hears all events in order", () => {
+	it("a listener with a re-entrancy flag that edits twice receives all events in order, ending with the latest data", () => {
 		withScene({}, ({ ann }) => {
 			const heard = new Array<string>();
 			const follow = flagged((coins: number) => [ann.set("xp", 1), ann.set("xp", coins)]);
@@ -110,7 +110,7 @@ export = () => {
 		});
 	});
 
-	it("flagged listeners that edit on every change come to an end", () => {
+	it("several listeners with re-entrancy flags that each edit on every change do not loop forever", () => {
 		for (const count of $range(2, 5)) {
 			withScene({}, ({ ann }) => {
 				for (const _ of $range(1, count)) ann.onChanged.connect(flagged(() => ann.increment("xp", 1)));
@@ -120,7 +120,7 @@ export = () => {
 		}
 	});
 
-	it("a listener without a flag, which reacts to every other change, gets no extra event", () => {
+	it("a listener that ignores its own edits by comparing the data runs exactly once per outside change", () => {
 		withScene({}, ({ ann }) => {
 			ann.onChanged.once(() => ann.increment("coins", 1));
 			ann.onChanged.connect((now, before) => now.xp === before.xp && ann.increment("xp", 1));

@@ -6,7 +6,7 @@ import { Change, withScene } from "./scene";
 
 export = () => {
 	for (const refusal of [Enum.ProductPurchaseDecision.NotProcessedYet, Enum.ReceiptDecision.NotProcessedYet]) {
-		it(`${refusal} declines a product that changed nothing`, () => {
+		it(`a product's handler that returns ${refusal} without a change declines the purchase`, () => {
 			withScene({}, (scene) => {
 				same(
 					scene.buy(() => refusal),
@@ -22,7 +22,7 @@ export = () => {
 			});
 		});
 
-		it(`${refusal} after a change of any profile grants the product, and warns`, () => {
+		it(`a product's handler that returns ${refusal} after changing any profile grants the purchase, and warns`, () => {
 			for (const changed of $range(0, 3)) {
 				withScene({}, (scene) => {
 					const dropIn = create(scene.lobby.server.platform).New("T", { coins: 0 }).StartSessionAsync("a");

@@ -16,7 +16,7 @@ const earnAndThrow: Change = async (data) => {
 const richer = (async (data: Data) => ({ ...data, coins: data.coins + 1 })) as never;
 
 export = () => {
-	it("an async function that never waits works without a warning", () => {
+	it("an async function that never awaits works in an edit or commit without a warning", () => {
 		forEachWay({ ...KEEPING, ...COMMITS }, { strict: true }, (scene, run) => {
 			run(async (data) => (data.coins += 5));
 			scene.expectCoins("55, 50, 50");
@@ -74,7 +74,7 @@ export = () => {
 		});
 	});
 
-	it("so may a migration, an import and a message", () => {
+	it("a migration, importLegacy and a message may return their result in a resolved Promise", () => {
 		withScene({}, ({ lobby }) => {
 			lobby.world.store("Old").set("migrated", recordWith(defaults));
 			lobby.world.store("Old").set("imported", defaults);
@@ -86,7 +86,7 @@ export = () => {
 		});
 	});
 
-	it("an escrow's order and answer may come in a settled Promise, and a pending one declines", () => {
+	it("take and decide may return a resolved Promise, and a pending one from take fails with invalid_data", () => {
 		withScene({}, (scene) => {
 			const { ann, lobby } = scene;
 			const deposit = escrow(lobby.driver, lobby.newDriver({ name: "Bank", defaults }), "deposit", {
@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	it("a rejected or cancelled Promise without a change counts as a throw", () => {
+	it("a function that changes nothing and returns a rejected or cancelled Promise is treated as having thrown", () => {
 		withScene({}, (scene) => {
 			const reject = () => Promise.reject("no luck");
 			const cancelled = never();
@@ -123,7 +123,7 @@ export = () => {
 		});
 	});
 
-	it("a pending Promise keeps the changes so far, and warns once", () => {
+	it("a function that returns a pending Promise keeps its changes so far, and warns once with promise_pending", () => {
 		forEachWay({ ...KEEPING, ...COMMITS }, {}, (scene, run) => {
 			for (const _ of $range(1, 2)) run(async (data) => [(data.coins += 5), await never()]);
 			scene.expectCoins("60, 50, 50");
@@ -131,7 +131,7 @@ export = () => {
 		});
 	});
 
-	it("the warning is an error, and names the line that passed each async function", () => {
+	it("promise_pending has the severity error, and names each call site that passed an async function", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, lobby } = scene;
 			const severities = new Array<string>();

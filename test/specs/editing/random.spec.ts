@@ -160,8 +160,12 @@ function playRejections(first: number, last: number): void {
 }
 
 export = () => {
-	it("rule E26: random nested calls match plain tables and keep the totals", () => playSeeds(1, 4));
-	it("rule E26: so do those of 100 more seeds [long]", () => playSeeds(5, 104));
-	it("rule E28: random rejected helpers fail their callers only with allOrNothing", () => playRejections(1, 4));
-	it("rule E28: so do those of 100 more seeds [long]", () => playRejections(5, 104));
+	it("rule E26: random nested edits and commits give the same data as a plain-table model, and conserve items", () =>
+		playSeeds(1, 4));
+	it("rule E26: random nested edits and commits match a plain-table model for 100 more seeds [long]", () =>
+		playSeeds(5, 104));
+	it("rule E28: in random nested calls, a rejected edit fails the calls around it only with allOrNothing", () =>
+		playRejections(1, 4));
+	it("rule E28: a rejected edit fails the random calls around it only with allOrNothing, for 100 more seeds [long]", () =>
+		playRejections(5, 104));
 };

@@ -7,7 +7,7 @@ const OTHERS: Ways = { product: (scene, change) => scene.buy(change), take: (sce
 
 export = () => {
 	describe("with strict, profile.data", () => {
-		it("shows every kind of draft to a helper", () => {
+		it("shows the draft's changes inside an edit, commit, message, product or escrow function", () => {
 			forEachWay({ ...EDITS, ...COMMITS, ...DELIVERIES, ...OTHERS }, STRICT, (scene, run) => {
 				run((data) => {
 					data.coins += 500;
@@ -32,7 +32,7 @@ export = () => {
 			});
 		});
 
-		it("shows a write late in a long loop [long]", () => {
+		it("still shows a draft's new write after 70 reads of a large profile in the same edit [long]", () => {
 			withScene({ ...STRICT, starter: { pets: table.create(1000, { name: "cat" }) } }, ({ ann }) => {
 				ann.edit((data) => {
 					for (const _ of $range(1, 70)) same(ann.data.coins, 50, "the coins");
@@ -42,7 +42,7 @@ export = () => {
 			});
 		});
 
-		it("is a frozen copy whose items keep their identity, and leaves the draft writable", () => {
+		it("is a frozen copy of the draft whose items a nested update can match by identity", () => {
 			withScene(STRICT, ({ ann }) => {
 				ann.edit((data) => {
 					const pet = { name: "cat" };
@@ -70,7 +70,7 @@ export = () => {
 			});
 		});
 
-		it("shows a transaction's changes between its calls", () => {
+		it("shows a transaction's changes after each ctx.edit and ctx.set, and the old data after a cancel", () => {
 			withScene(STRICT, (scene) => {
 				const profile = scene.ann;
 				const seen = new Array<number>();
@@ -135,7 +135,7 @@ export = () => {
 			});
 		});
 
-		it("does not let an update without parameters overwrite direct writes", () => {
+		it("being read does not stop a nested update that ignores its argument from throwing if it overwrites the draft", () => {
 			withScene(STRICT, ({ ann }) => {
 				const change: Change = (data) => [data.xp++, ann.data, ann.update(() => defaults)];
 				thrownBy(() => ann.edit(change), "would overwrite");
@@ -143,7 +143,7 @@ export = () => {
 		});
 	});
 
-	it("by default a read is stale, and its warning names the read and each edit", () => {
+	it("without strict, profile.data shows the old data inside an edit, and stale_read names the read's and the edit's lines", () => {
 		forEachWay({ ...EDITS, ...OTHERS }, {}, (scene, run) => {
 			const read = () => same(scene.ann.data.xp % 2, 0, "the stale read");
 			const changes: Array<Change> = [
@@ -162,7 +162,7 @@ export = () => {
 		});
 	});
 
-	it("an update without parameters may restore an old value if it has read the current one", () => {
+	it("a nested update that ignores its argument causes no warning if its result is built from the current profile.data", () => {
 		for (const strict of [false, true]) {
 			withScene({ strict }, (scene) => {
 				const { ann } = scene;
@@ -177,7 +177,7 @@ export = () => {
 		}
 	});
 
-	it("an old copy is still a lost write after a listener's read, or if it restores the old table", () => {
+	it("with strict, a nested update that returns a copy from before the edit throws lost_write, even after a read of profile.data", () => {
 		withScene({ ...STRICT, starter: { pets: [{ name: "dragon" }] } }, ({ ann, bob }) => {
 			bob.onChanged.connect(() => ann.data.xp);
 			const old = ann.data;

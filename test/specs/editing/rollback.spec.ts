@@ -28,7 +28,7 @@ const CALLS: Ways = {
 };
 
 export = () => {
-	it("rule E26: an edit that check rejects undoes a helper's payment", () => {
+	it("rule E26: an edit that fails the check also undoes a transfer made inside it", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, lobby } = scene;
 			for (const _ of $range(1, 3))
@@ -39,7 +39,7 @@ export = () => {
 		});
 	});
 
-	it("rule E26: every kind of draft undoes a transfer in either direction when it throws or yields", () => {
+	it("rule E26: an edit, commit, message, product or escrow function that throws or yields undoes transfers inside it", () => {
 		const others: Ways = {
 			product: (scene, change) => scene.buy(change),
 			take: (scene, change) => scene.sell(change),
@@ -68,7 +68,7 @@ export = () => {
 		});
 	});
 
-	it("an escrow's take that declines undoes a helper's payment", () => {
+	it("an escrow's take that declines undoes a transfer made inside it", () => {
 		withScene({}, (scene) => {
 			same(scene.sell(() => !pay(scene.ann, scene.bob, 10)).unwrap().status, "cancelled", "the outcome");
 			scene.expectCoins("50, 50, 50");
@@ -93,7 +93,7 @@ export = () => {
 		});
 	});
 
-	it("listeners hear an edit at once, and its undo after all profiles are restored", () => {
+	it("onChanged fires immediately for a nested edit, and for its rollback only after all profiles are restored", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, cat } = scene;
 			const heard = new Array<string>();
@@ -104,7 +104,7 @@ export = () => {
 		});
 	});
 
-	it("queued lockless edits are undone, and earlier ones stay", () => {
+	it("a failed edit undoes the lockless edits queued inside it, and keeps the others", () => {
 		forEachWay({ ...EDITS, ...COMMITS }, {}, (scene, run) => {
 			const [guild, unfetched] = [scene.guild(), scene.lobby.driver.lockless("Other").unwrap()];
 			const add = (coins: number) => [guild, unfetched].map((each) => each.increment("coins", coins));
@@ -129,7 +129,7 @@ export = () => {
 		});
 	});
 
-	it("a release that an edit spawns keeps the edits of its handlers", () => {
+	it("a release spawned inside an edit keeps the edits of its onReleasing handlers", () => {
 		withScene({ strict: true }, (scene) => {
 			const { ann, bob, lobby } = scene;
 			ann.onReleasing(() => pay(ann, bob, 5));
@@ -139,7 +139,7 @@ export = () => {
 		});
 	});
 
-	it("a lockless edit that waits behind a commit's edit is undone alone", () => {
+	it("undoing a lockless edit keeps an earlier one that a running purchase made on the same key", () => {
 		withScene({}, (scene) => {
 			const guild = scene.guild();
 			scene.lobby.server.task.spawn(() => scene.buy(() => guild.increment("coins", 1)));
@@ -149,7 +149,7 @@ export = () => {
 		});
 	});
 
-	it("a profile that is in a trade takes an edit without busy, and keeps the trade after an undo", () => {
+	it("a profile in a running trade accepts nested edits, and undoing one keeps the trade's result", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, lobby } = scene;
 			lobby.server.task.spawn(() => startTrade(scene));
@@ -161,7 +161,7 @@ export = () => {
 		});
 	});
 
-	it("rule E25: a call that a listener starts waits for the edit, and throws after an undo", () => {
+	it("rule E25: a send or commit started by a listener waits for the enclosing edit, and throws if that is rolled back", () => {
 		forEachWay(CALLS, {}, (scene, call) => {
 			const { ann, bob, cat } = scene;
 			let thrown: unknown;
@@ -195,7 +195,7 @@ export = () => {
 		});
 	});
 
-	it("a failed draft without nested calls keeps its edits and sends, and warns once for each function", () => {
+	it("without strict, a failed edit that only calls other profiles keeps those edits and sends, and warns with partial_edit", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, gift, lobby } = scene;
 			pcall(() => ann.edit(fail));
@@ -209,7 +209,7 @@ export = () => {
 		});
 	});
 
-	it("an edit does not undo a drop-in's Data, or delay the end of its session", () => {
+	it("a failed edit does not undo changes to a drop-in's Data, or delay an EndSession called inside it", () => {
 		withScene({}, (scene) => {
 			const profile = create(scene.lobby.server.platform).New("Tables", { coins: 0 }).StartSessionAsync("a");
 			let hasEnded = false;
@@ -219,7 +219,7 @@ export = () => {
 		});
 	});
 
-	it("a message without a draft warns if its result overwrites a helper's edit", () => {
+	it("a message function that returns data warns with helper_in_message if that overwrites its own nested edit", () => {
 		withScene({}, (scene) => {
 			const driver = scene.lobby.newDriver({ name: "Other", defaults });
 			const profile = driver.load(7).unwrap();
@@ -276,7 +276,7 @@ export = () => {
 		});
 	});
 
-	it("a failed inner function warns of its kept edits only if the outer one keeps them too", () => {
+	it("a ctx.edit that throws after editing another profile warns with partial_edit only if the transaction commits", () => {
 		withScene({}, (scene) => {
 			const { ann, bob } = scene;
 			const change = () => [bob.increment("coins", 1), fail()];

@@ -40,7 +40,7 @@ function warningsOf(way: Ways[string], calls: number, seconds: number, helper = 
 
 export = () => {
 	for (const [name, way] of pairs(WAYS)) {
-		it(`slow_edit names the line and the cure once if helpers in a loop slow down ${name}`, () => {
+		it(`slow_edit warns once, with the line and the fix, if nested edits in a loop slow down ${name}`, () => {
 			for (const helper of HELPERS) {
 				const warnings = warningsOf(way, 40, 0.01, helper);
 				same(warnings.size(), 1, `the size of [${warnings.join()}]`);
@@ -52,12 +52,12 @@ export = () => {
 		});
 	}
 
-	it("a few nested calls, or many quick ones, cause no warning", () => {
+	it("a few slow nested edits, or many quick ones, cause no slow_edit warning", () => {
 		same(warningsOf(EDITS.edit, 3, 0.01).join(), "", "the warnings of three calls");
 		same(warningsOf(EDITS.edit, 100, 0.0001).join(), "", "the warnings of quick calls");
 	});
 
-	it("the warning about the server's time gives that cure if nested calls take most of it", () => {
+	it("if nested edits take over 2% of the server's time, slow_edit suggests calling each helper once", () => {
 		const [warning] = warningsOf(EDITS.edit, 5, 0.002, HELPERS[0], 100);
 		expectText(warning, "over 2 %", "call each helper once");
 	});

@@ -72,12 +72,12 @@ export = () => {
 		});
 	}
 
-	it("a save still throws in the commit's function itself", () =>
+	it("save throws if it is called directly in a commit's function", () =>
 		forEachWay(COMMITS, {}, ({ ann }, run) => {
 			thrownBy(() => run(() => ann.save()), "profile.save was called inside the function");
 		}));
 
-	it("a spawned save of a listed lockless profile throws", () =>
+	it("a save spawned in a transaction's function throws for a lockless profile of that transaction", () =>
 		withScene({}, (scene) => {
 			const guild = scene.guild();
 			transaction([scene.ann, guild], (ctx) => {

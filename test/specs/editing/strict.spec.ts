@@ -22,7 +22,7 @@ function mistakesIn({ ann, bob }: Scene): Record<string, Change> {
 }
 
 export = () => {
-	it("each mistake in an edit, trade or transaction throws every time, and changes nothing", () => {
+	it("with strict, a pending or rejected Promise, a lost write or an ignored false throws and undoes the edit or commit", () => {
 		forEachWay({ ...EDITS, ...COMMITS }, STRICT, (scene, run) => {
 			for (const [code, change] of pairs(mistakesIn(scene)))
 				for (const _ of $range(1, 2)) thrownBy(() => run(change), code);
@@ -31,7 +31,7 @@ export = () => {
 		});
 	});
 
-	it("each mistake in a message or give only warns, also in a nested call", () => {
+	it("with strict, a mistake in a message or give warns instead of throwing, even in a nested edit", () => {
 		for (const isNested of [false, true]) {
 			forEachWay(DELIVERIES, STRICT, (scene, run) => {
 				for (const [code, change] of pairs(mistakesIn(scene))) {
@@ -43,7 +43,7 @@ export = () => {
 		}
 	});
 
-	it("a lockless edit throws at its call, and only warns when it runs again", () => {
+	it("with strict, a lockless edit that changes data and returns false throws when called, but only warns in a flush", () => {
 		withScene(STRICT, (scene) => {
 			const guild = scene.guild();
 			thrownBy(() => guild.edit((data) => data.coins++ < 0), "cancel_ignored");
@@ -55,7 +55,7 @@ export = () => {
 		});
 	});
 
-	it("a product is declined for a Promise, a lost write, NotProcessedYet, or false without a change", () => {
+	it("with strict, a purchase is declined for an unresolved Promise, a lost write, NotProcessedYet, or false without a change", () => {
 		withScene(STRICT, (scene) => {
 			const { promise_pending, promise_rejected, lost_write } = mistakesIn(scene);
 			const refuse: Change = (data) => [data.coins++, Enum.ReceiptDecision.NotProcessedYet][1];
@@ -71,7 +71,7 @@ export = () => {
 		});
 	});
 
-	it("the later steps of a pending Promise are cancelled, unless other code waits for it", () => {
+	it("with strict, a returned pending Promise is cancelled, unless other code also waits for it", () => {
 		withScene(STRICT, (scene) => {
 			let resume = (): void => {};
 			const lookup = new Promise<void>((resolve) => (resume = resolve));
@@ -87,7 +87,7 @@ export = () => {
 		});
 	});
 
-	it("every failed edit or update undoes its edits of other profiles", () => {
+	it("with strict, every failed edit or update undoes its edits of other profiles", () => {
 		withScene(STRICT, (scene) => {
 			const { ann, bob } = scene;
 			const overdraw: Change = (data) => [(data.coins -= 100), bob.increment("coins", 100)];
@@ -100,7 +100,7 @@ export = () => {
 		});
 	});
 
-	it("a return value that correct code could produce does not throw", () => {
+	it("with strict, a return value that correct code could produce, such as an assigned false, does not throw", () => {
 		withScene({ ...STRICT, starter: { pets: [{ name: "cat" }] } }, (scene) => {
 			const { ann, bob } = scene;
 			ann.edit((data: Data & { music?: boolean }) => (data.music = false)).unwrap();

@@ -15,7 +15,7 @@ function overpay({ ann, bob }: Scene): void {
 }
 
 export = () => {
-	it("rule E26: a listener's reward for an undo is undone, in profiles and lockless keys", () => {
+	it("rule E26: edits that an onChanged listener makes in response to a rollback are undone, including lockless ones", () => {
 		for (const strict of [false, true]) {
 			forEachWay({ ...EDITS, ...COMMITS, ...DELIVERIES }, { strict }, (scene, run) => {
 				const { ann, bob, lobby } = scene;
@@ -34,7 +34,7 @@ export = () => {
 		}
 	});
 
-	it("a listener sees its own edit, which fires no event and hides no other profile's undo", () => {
+	it("a listener's edit during a rollback is visible to it, fires no onChanged, and hides no other rollback event", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, cat } = scene;
 			const heard = new Array<string>();
@@ -46,7 +46,7 @@ export = () => {
 		});
 	});
 
-	it("a reward whose own undo would earn the next one leaves nothing", () => {
+	it("a listener that refunds every loss of coins gains nothing from a rollback, and does not loop", () => {
 		withScene({}, (scene) => {
 			onSpent(scene.bob, (coins) => scene.bob.increment("coins", coins));
 			overpay(scene);
@@ -54,7 +54,7 @@ export = () => {
 		});
 	});
 
-	it("a listener's edit of an enclosing draft is undone", () => {
+	it("a listener's edit of an enclosing draft in response to a rollback is undone", () => {
 		withScene({}, (scene) => {
 			onSpent(scene.bob, (coins) => scene.cat.increment("coins", coins));
 			scene.cat.edit((data) => [overpay(scene), data.coins++]);
@@ -62,7 +62,7 @@ export = () => {
 		});
 	});
 
-	it("a listener's send throws", () => {
+	it("send throws if a listener calls it in response to a rollback", () => {
 		withScene({}, (scene) => {
 			let thrown: unknown;
 			onSpent(scene.bob, (coins) => (thrown = pcall(() => scene.gift.send(9, coins))[1]));
@@ -73,7 +73,7 @@ export = () => {
 		});
 	});
 
-	it("a failed edit in one participant's listener keeps the other's reaction to the commit", () => {
+	it("a failed edit in one participant's onChanged does not undo what the other's listener did for the same commit", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, cat } = scene;
 			const guild = scene.guild();
@@ -92,7 +92,7 @@ export = () => {
 		});
 	});
 
-	it("a later listener does not see the reward in profile.data", () => {
+	it("during a rollback, a later listener does not see an earlier listener's edit in profile.data", () => {
 		withScene({}, (scene) => {
 			const { bob } = scene;
 			let mirror: unknown;
@@ -103,7 +103,7 @@ export = () => {
 		});
 	});
 
-	it("a reward from a leaderstat's handler stays neither in the data nor in the stats", () => {
+	it("an edit made by a leaderstat's Changed handler is undone with the failed edit, in the data and the stats", () => {
 		const cloud = new Cloud({ services: "fast", switches: { deferredSignals: false } });
 		const server = cloud.startServer({ scripts: false });
 		const { DataDriver, leaderstats } = server.require<typeof Baton>("ServerScriptService/Baton/src");

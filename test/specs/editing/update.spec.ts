@@ -14,8 +14,8 @@ const ADD_EGG: Array<(profile: Profile<Data>) => unknown> = [
 ];
 
 export = () => {
-	describe("a nested update", () => {
-		it("receives the draft's contents, and leaves unchanged tables attached", () => {
+	describe("profile.update inside an edit of the same profile", () => {
+		it("receives the draft's contents, and references to unchanged tables of the draft stay valid", () => {
 			forEachWay({ ...EDITS, ...COMMITS, ...PRODUCT }, { starter, strict: true }, (scene, run) => {
 				run((data) => {
 					const { pets } = data;
@@ -31,7 +31,7 @@ export = () => {
 			});
 		});
 
-		it("keeps a moved table attached, and copies one that it inserts twice", () => {
+		it("keeps references to a table that it moves valid, and copies a table that it inserts twice", () => {
 			withScene({ starter, strict: true }, ({ ann }) => {
 				ann.edit((data) => {
 					const [cat, dragon] = data.pets;
@@ -98,7 +98,7 @@ export = () => {
 			});
 		});
 
-		it("without parameters joins the draft, unless that has direct writes", () => {
+		it("may ignore its argument, but then throws if it would overwrite direct writes to the draft", () => {
 			withScene({}, (scene) => {
 				const { ann } = scene;
 				const store = (coins: number) => ann.update(() => ({ ...defaults, coins })).unwrap();
@@ -122,8 +122,8 @@ export = () => {
 		});
 	});
 
-	describe("a lost write", () => {
-		it("warns after any helper has replaced the table", () => {
+	describe("the lost_write warning", () => {
+		it("is given for a write to a draft's table that a nested set, update or edit has replaced", () => {
 			for (const addEgg of ADD_EGG) {
 				forEachWay({ ...EDITS, ...COMMITS, ...PRODUCT }, { starter }, (scene, run) => {
 					run(({ pets }) => [addEgg(scene.ann), pets.pop()]);
@@ -133,7 +133,7 @@ export = () => {
 			}
 		});
 
-		it("warns if an update without parameters reverts another nested call, but not its own change", () => {
+		it("is given if an update that ignores its argument reverts a nested increment, but not its own change", () => {
 			withScene({}, (scene) => {
 				const store = (coins: number) => scene.ann.update(() => ({ ...defaults, coins }));
 				scene.ann.edit(() => [store(60), store(50)]);
@@ -143,14 +143,14 @@ export = () => {
 			});
 		});
 
-		it("warns for a table inside the replaced one", () => {
+		it("is given for a write to a table nested inside a replaced one", () => {
 			withScene({ starter }, (scene) => {
 				scene.ann.edit(({ pets }) => [ADD_EGG[0](scene.ann), (pets[0].name = "lion")]);
 				scene.expectWarnings("lost_write");
 			});
 		});
 
-		it("is not reported if the table is only read, stored again, removed, or restored by a rollback", () => {
+		it("is not given if the replaced table is only read, stored again, removed, or restored by a rollback", () => {
 			withScene({ starter, strict: true }, (scene) => {
 				const { ann, bob, cat } = scene;
 				ann.edit(({ pets }) => [ann.set("pets", pets), pets.push({ name: "egg" }), ann.set("pets", pets)]);
@@ -173,8 +173,8 @@ export = () => {
 		});
 	});
 
-	describe("an update without parameters", () => {
-		it("warns once when it repeatedly writes a store's copy over Baton's change", () => {
+	describe("an update whose function ignores its argument", () => {
+		it("warns once with update_overwrote if it repeatedly overwrites the result of a commit or message", () => {
 			forEachWay({ ...COMMITS, ...DELIVERIES, ...PRODUCT }, { strict: true }, (scene, run) => {
 				for (const coins of $range(51, 53)) {
 					run((data) => (data.coins += 500));
@@ -185,7 +185,7 @@ export = () => {
 			});
 		});
 
-		it("is silent if it keeps that change, or replaces only the game's own edits", () => {
+		it("does not warn if it keeps a purchase's change, or overwrites only ordinary edits", () => {
 			withScene({}, (scene) => {
 				const store = (coins: number, xp: number) => scene.ann.update(() => ({ ...defaults, coins, xp }));
 				store(50, 1);

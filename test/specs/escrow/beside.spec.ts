@@ -21,9 +21,9 @@ function oldPlayers(world: World, release: (typeof RELEASES)[number] = RELEASE, 
 }
 
 export = () => {
-	describe("rule X19: beside earlier releases", () => {
+	describe("rule X19: older Baton versions without escrows", () => {
 		for (const release of RELEASES.filter((_, index) => index <= RELEASES.indexOf(RELEASE))) {
-			it(`${release} refuses a record with an open request, and loads it once that is settled`, () =>
+			it(`version ${release} returns outdated for a record with an open request, and loads it once that is settled`, () =>
 				play((shop, world) => {
 					const old = oldPlayers(world, release);
 					leaveOpen(shop);
@@ -36,7 +36,7 @@ export = () => {
 		}
 
 		for (const api of ["driver", "shareWith", "ProfileStore"] as const) {
-			it(`${RELEASE} refuses a request of ${api} that only a tail has`, () =>
+			it(`version ${RELEASE} returns outdated if an open request is only in a crashed server's log (${api})`, () =>
 				play(
 					(shop, world) => {
 						const old = oldPlayers(world, RELEASE, api === "driver" ? undefined : "ProfileStore");
@@ -58,7 +58,7 @@ export = () => {
 				));
 		}
 
-		it(`${RELEASE} leaves a message for such a record waiting, and keeps a key's answers`, () =>
+		it(`a message and a lockless flush from version ${RELEASE} preserve an open request and its stored answer`, () =>
 			play((shop, world) => {
 				leaveOpen(shop);
 				const old = new Game<Wallet>(world, {
@@ -78,7 +78,7 @@ export = () => {
 				same(successor.counter().lots.hat, 1, "the old server's lot");
 			}));
 
-		it(`${RELEASE} finishes the trade of a partner, and carries the request`, () =>
+		it(`version ${RELEASE} preserves a player's open request when it recovers their partner's trade`, () =>
 			play((shop, world) => {
 				const [old, bob] = [oldPlayers(world), shop.guest(2)];
 				shop.fault("Counters", { effect: "hang", lands: true });
@@ -93,7 +93,7 @@ export = () => {
 			}));
 	});
 
-	it("the original ProfileStore carries an open request", () =>
+	it("an open escrow request survives a session on the original ProfileStore", () =>
 		play(
 			(shop, world) => {
 				leaveOpen(shop);
@@ -113,7 +113,7 @@ export = () => {
 			{ api: "ProfileStore" },
 		));
 
-	it("rule X1: a migration neither sees nor drops a request", () =>
+	it("rule X1: a migration neither sees nor drops an open escrow request", () =>
 		play((shop) => {
 			leaveOpen(shop);
 			const migrate = (data: unknown) => {
@@ -131,11 +131,11 @@ export = () => {
 			same(`${openCount(shop.world)} ${recordOf(shop.world)!.Meta.Migrations.join()}`, "0 one", "the record");
 		}));
 
-	describe("a restore", () => {
+	describe("restoreAt", () => {
 		/** The last version of each hour stays readable. */
 		const HOUR = 3700;
 
-		it("of a player brings a request back, which gets its answer while that is kept", () =>
+		it("of a player restores an open request, which the next load settles with the key's stored answer", () =>
 			play((shop, world) => {
 				leaveOpen(shop);
 				const moment = world.cloudTime();
@@ -146,7 +146,7 @@ export = () => {
 				shop.next().expectDeposit(true);
 			}));
 
-		it("of a key keeps its answers", () =>
+		it("of a shared key keeps its current escrow answers, so that an open request still gets its goods", () =>
 			play((shop, world) => {
 				shop.pay("e", shop.ann, 0);
 				world.wait(200);
@@ -160,8 +160,8 @@ export = () => {
 			}));
 	});
 
-	describe("an erasure", () => {
-		it("of a player in the middle of a request brings no record back", () =>
+	describe("erase", () => {
+		it("of a player during an escrow is not undone when that escrow finishes", () =>
 			play((shop, world) => {
 				shop.fault("Counters", { effect: "delay", seconds: 6, count: 1 });
 				const running = shop.startDeposit();
@@ -173,7 +173,7 @@ export = () => {
 				same(recordOf(world), undefined, "the record");
 			}));
 
-		it("of a key refunds its open requests", () =>
+		it("of a shared key causes its open requests to be refunded", () =>
 			play((shop, world) => {
 				leaveOpen(shop);
 				const admin = new Bazaar(world);
@@ -182,7 +182,7 @@ export = () => {
 			}));
 	});
 
-	it("a Robux purchase during a request is stored with it, and can pay for a sword", () =>
+	it("a Robux purchase made during an open stock request survives a crash, and so does the stock's item", () =>
 		play((shop, world) => {
 			const grant = editing((data: Wallet) => data.items.push("ticket"));
 			const process = receipts(driverOf(shop), { [receiptOf().ProductId]: grant });
@@ -200,8 +200,8 @@ export = () => {
 			);
 		}));
 
-	describe("on other backends", () => {
-		it("in memory, nothing reaches a data store", () =>
+	describe("escrows and stocks on other backends", () => {
+		it("work on the memory backend without any DataStore request", () =>
 			play(
 				(shop, world) => {
 					same(
@@ -217,7 +217,7 @@ export = () => {
 				{ count: 1, driver: { backend: "Memory" } },
 			));
 
-		it("on the record server, a crash after the grant loses nothing, also once the answer is archived [long]", () =>
+		it("deliver the goods once on the Http backend after a crash, even minutes later [long]", () =>
 			play((first, world) => {
 				first.server.shutdown();
 				const url = "https://records.example/v1";
@@ -242,7 +242,7 @@ export = () => {
 			}));
 	});
 
-	it("a value that is no record refunds at once, and stays", () =>
+	it("an escrow on a key that holds no Baton record is refunded with invalid_record, and the value is unchanged", () =>
 		play((shop, world) => {
 			world.store("Counters").set(BANK, "foreign");
 			const result = shop.server.run(() => shop.deposit.run(shop.ann.profile, BANK, { tag: "d", coins: PAID }));

@@ -5,7 +5,7 @@ import { must } from "../assertions";
 
 export = () => {
 	for (const seed of $range(1, 5))
-		it(`rule E2: an escrow whose time is up as a commit's function returns keeps its step, seed ${seed}`, () =>
+		it(`rule E2: an escrow that times out in a server freeze during a transaction gives or refunds once, seed ${seed}`, () =>
 			simulate({ seed, profile: "live" }, (world) => {
 				const bazaar = new Bazaar(world);
 				const { server, counters } = bazaar;

@@ -18,7 +18,7 @@ export = () => {
 			{ api: "ProfileStore" },
 		));
 
-	it("rule X20: Studio does not move coins between a live record and a key of its own", () =>
+	it("rule X20: an escrow in Studio moves no coins between a live player record and a Studio key", () =>
 		play(
 			(shop, world) => {
 				shop.server.shutdown();
@@ -31,7 +31,7 @@ export = () => {
 			{ api: "ProfileStore" },
 		));
 
-	it("a new request does not wait out the slow pause of an old one [long]", () => {
+	it("after an outage, a new escrow request finishes within 6 s despite an older request's retry backoff [long]", () => {
 		const seconds = new Array<number>();
 		for (const seed of $range(1, 6))
 			play(
@@ -52,7 +52,7 @@ export = () => {
 		must(math.max(...seconds) <= 6, `seconds on a healthy key: ${seconds.join()}`);
 	});
 
-	it("a key that was loaded for a while serves at once when it is free [long]", () => {
+	it("an escrow request finishes within 6 s once a session lock on its shared key is released [long]", () => {
 		const seconds = new Array<number>();
 		for (const seed of $range(1, 4))
 			play(
@@ -71,7 +71,7 @@ export = () => {
 		must(math.max(...seconds) <= 6, `seconds on a free key: ${seconds.join()}`);
 	});
 
-	it("rule X3: a successor that has migrated saves its settlement within 5 s", () =>
+	it("rule X3: a load that migrates a record also settles and saves its open request within seconds", () =>
 		play((shop, world) => {
 			leaveOpen(shop);
 			const successor = new Shop(world, { driver: { migrations: [{ name: "one", migrate: (data) => data }] } });
@@ -79,7 +79,7 @@ export = () => {
 			same(`${successor.ann.data().log.d} ${openCount(world)}`, "tg 0", "the steps, and open requests");
 		}));
 
-	it("answers that were archived during a call are removed [long]", () =>
+	it("old escrow answers are removed from the shared key if their archiving finishes during another write [long]", () =>
 		play((shop, world) => {
 			leaveOpen(shop);
 			const successor = shop.next();
@@ -94,7 +94,7 @@ export = () => {
 			must(recordOf(world, "Counters", BANK)!.Meta.Escrow!.Floor > 0, "the floor is not raised");
 		}));
 
-	it("a successor is refunded if the key holds no record", () =>
+	it("the next session refunds an open request if the shared key holds no Baton record", () =>
 		play((shop, world) => {
 			world.store("Counters").set(BANK, "foreign");
 			shop.fault("Counters", { effect: "hang" });
@@ -106,7 +106,7 @@ export = () => {
 			same(successor.ann.data().log.d, "tr", "the steps");
 		}));
 
-	it("an OnSave listener, which could undo a payment, is warned of once", () =>
+	it("an escrow warns if the drop-in profile has an OnSave listener, which could undo the payment", () =>
 		play(
 			(shop) => {
 				shop.pay("a");
@@ -118,14 +118,14 @@ export = () => {
 			{ api: "ProfileStore" },
 		));
 
-	it("a refund for the key's sake is warned of, since few games look at the answer", () =>
+	it("an escrow returns aborted and warns if another server holds its shared key with driver.load", () =>
 		play((shop, world) => {
 			const admin = new Bazaar(world);
 			admin.server.run(() => admin.counters.load(BANK)).unwrap();
 			same(`${shop.pay()} ${shop.warned("with driver.load, so no request can be decided")}`, "aborted 1", "told");
 		}));
 
-	it("rule X20: a mock player does not change a real key", () =>
+	it("rule X20: an escrow between a Mock profile and a real key returns unsupported", () =>
 		play(
 			(shop) => {
 				const { Mock } = shop.players as StoreOfProfiles<Wallet>;

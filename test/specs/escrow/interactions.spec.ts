@@ -15,7 +15,7 @@ function ofBuffers({ players, counters }: Bazaar) {
 }
 
 export = () => {
-	it("47c3ce2 does not drop a request that was made in the frame of a trade [long]", () => {
+	it("version 47c3ce2 loses no coins when it recovers a trade made in the same frame as an escrow request [long]", () => {
 		for (const nth of $range(1, 6))
 			play((shop, world) => {
 				const driver = { name: "Players", defaults: wallet() };
@@ -41,7 +41,7 @@ export = () => {
 	});
 
 	for (const api of APIS) {
-		it(`on ${api}, a successor gets buffers of the order and the answer as they were`, () =>
+		it(`on ${api}, buffers in an order and its answer reach give unchanged in the next session`, () =>
 			play(
 				(shop, world) => {
 					const [made, bytes] = [ofBuffers(shop), buffer.fromstring("abc")];
@@ -58,7 +58,7 @@ export = () => {
 				{ api },
 			));
 
-		it(`on ${api}, a request is settled although its script is destroyed`, () =>
+		it(`on ${api}, an escrow request is settled although the calling script is destroyed`, () =>
 			play(
 				(shop, world) => {
 					const { profile } = shop.ann;
@@ -76,7 +76,7 @@ export = () => {
 				{ connect: (server) => ({ task: ownedTasks(server.task) }) },
 			));
 
-		it(`on ${api}, ten clicks a second with a leave and a return to that server keep all coins [long]`, () =>
+		it(`on ${api}, rapid escrow and stock requests followed by a rejoin conserve all coins and units [long]`, () =>
 			play(
 				(shop, world) => {
 					for (const click of $range(1, 20)) {
@@ -97,7 +97,7 @@ export = () => {
 				{ api, shards: 3 },
 			));
 
-		it(`on ${api}, a settlement on top of a trade that fails is made once [long]`, () =>
+		it(`on ${api}, an escrow that settles during a stuck trade gives its goods exactly once [long]`, () =>
 			play(
 				(shop, world) => {
 					const bob = shop.guest(2);
@@ -116,7 +116,7 @@ export = () => {
 				{ api },
 			));
 
-		it(`on ${api}, a payment on top of a trade that never finishes is not granted [long]`, () =>
+		it(`on ${api}, an escrow paid with coins from a trade that never finishes is aborted [long]`, () =>
 			play(
 				(shop) => {
 					const bob = shop.guest(2);
@@ -134,7 +134,7 @@ export = () => {
 			));
 	}
 
-	it("a lockless profile of the key and an escrow on one server keep each other's changes", () =>
+	it("a lockless edit and an escrow on the same key and server both take effect", () =>
 		play((shop, world) => {
 			const bank = shop.server.run(() => shop.counters.lockless(BANK)).unwrap();
 			shop.server.run(() => bank.update((data) => ({ ...data, coins: data.coins + 1 })));
@@ -143,7 +143,7 @@ export = () => {
 			same(`${shop.counter().coins} ${answerCount(world)}`, `${PAID + 1} 1`, "the bank and its answers");
 		}));
 
-	it("a request is served while its own server has the key in a transaction", () =>
+	it("an escrow commits although its own server is running a transaction on the shared key", () =>
 		play((shop, world) => {
 			shop.pay("e", shop.ann, 0);
 			const keys = shop.server.run(() => [BANK, "Other"].map((key) => shop.counters.lockless(key).unwrap()));
@@ -152,7 +152,7 @@ export = () => {
 			same(`${shop.pay()} ${shop.counter().coins}`, `committed ${PAID + 1}`, "the status and the bank");
 		}));
 
-	it("a server's session of the key keeps its answers", () =>
+	it("loading, editing and releasing a shared key preserves its stored escrow answers", () =>
 		play((shop, world) => {
 			leaveOpen(shop);
 			const admin = new Bazaar(world);
@@ -164,7 +164,7 @@ export = () => {
 			shop.next().expectDeposit(true);
 		}));
 
-	it("a payment that check refuses takes nothing", () =>
+	it("an escrow whose payment fails the check returns invalid_data and takes nothing", () =>
 		play(
 			(shop, world) => {
 				same(shop.pay("d", shop.ann, 987), "invalid_data", "the status");
@@ -174,14 +174,14 @@ export = () => {
 			{ driver: { check: (data: unknown): data is object => (data as Wallet).coins !== 13 } },
 		));
 
-	it("a throttled key grants once", () =>
+	it("an escrow commits exactly once although its shared key is throttled for 20 s", () =>
 		play((shop, world) => {
 			shop.fault("Counters", { effect: "throttle", until: world.now() + 20 });
 			same(shop.pay(), "committed", "the status");
 			shop.expectDeposit(true);
 		}));
 
-	it("answers are removed when a slow archive has taken them [long]", () =>
+	it("old escrow answers are removed from the shared key even if archiving them is slow [long]", () =>
 		play((shop, world) => {
 			leaveOpen(shop);
 			const successor = shop.next();
@@ -195,7 +195,7 @@ export = () => {
 			must(recordOf(world, "Counters", BANK)!.Meta.Escrow!.Floor > 0, "the floor is not raised");
 		}));
 
-	it("works with the API of 0.1", () =>
+	it('an escrow commits on a driver with api "0.1"', () =>
 		play(
 			(shop) => {
 				same(shop.pay(), "committed", "the status");

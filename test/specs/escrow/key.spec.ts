@@ -53,7 +53,7 @@ function crowd(world: World, servers: number): Array<Running> {
 }
 
 export = () => {
-	it("rule X6: a call that arrives again after its answer is forgotten writes nothing", () => {
+	it("rule X6: an escrow's write changes nothing if it is repeated after its answer was removed from the key", () => {
 		play((shop, world) => {
 			const fault = shop.fault("Counters", { effect: "duplicate", seconds: 150, count: 1, durableOnly: true });
 			shop.startDeposit();
@@ -67,7 +67,7 @@ export = () => {
 
 	for (const api of APIS) {
 		for (const hit of HITS) {
-			it(`rules X5 and X6: on ${api}, ${hit.effect} ${hit.seconds ?? ""} at each write gives or refunds once [long]`, () => {
+			it(`rules X5 and X6: on ${api}, an escrow gives or refunds once if any write has the fault ${hit.effect} ${hit.seconds ?? ""} [long]`, () => {
 				// The payment, the grant, the settlement and the answer's removal, among the writes of the tails.
 				for (const [store, nth] of [
 					["Players", 1],
@@ -92,7 +92,7 @@ export = () => {
 			});
 		}
 
-		it(`on ${api}, a hop or a shutdown at any moment gives or refunds once [long]`, () => {
+		it(`on ${api}, an escrow gives or refunds once whenever the player changes servers or the server shuts down [long]`, () => {
 			for (const ending of ["hop", "shutdown"]) {
 				for (const seconds of [0, 0.2, 0.5, 0.8, 1.1, 1.5, 6.2]) {
 					play(
@@ -115,7 +115,7 @@ export = () => {
 		});
 	}
 
-	it("rule X2: a payment that cannot be saved is never sent, and is refunded", () =>
+	it("rule X2: an escrow whose payment cannot be saved is refunded without contacting the shared key", () =>
 		play((shop, world) => {
 			shop.fault("Players", { effect: "failBefore" });
 			const running = shop.startDeposit();
@@ -124,7 +124,7 @@ export = () => {
 			shop.expectDeposit(false);
 		}));
 
-	it("rule X3: a settlement is saved within 5 s, and only once", () =>
+	it("rule X3: an escrow's result is saved within about 5 s, and it costs two writes per record in all", () =>
 		play((shop, world) => {
 			const since = world.now();
 			shop.pay();
@@ -137,7 +137,7 @@ export = () => {
 			shop.next().expectDeposit(true);
 		}));
 
-	it("rule X4: one call carries the requests of all of a server's players", () =>
+	it("rule X4: concurrent escrow requests of five players on one server share one write to the key", () =>
 		play((shop, world) => {
 			const guests = [shop.ann, ...[2, 3, 4, 5].map((user) => shop.guest(user))];
 			const calls = guests.map((guest) => shop.startDeposit(`d${guest.user}`, guest));
@@ -149,7 +149,7 @@ export = () => {
 		["crashBefore", 0],
 		["crashAfter", 5],
 	] as const) {
-		it(`rule X4: a key is recovered from a transaction's ${effect} at its marker [long]`, () =>
+		it(`rule X4: an escrow recovers a key whose transaction crashed at its marker write (${effect}), and commits [long]`, () =>
 			play((shop, world) => {
 				const other = new Bazaar(world);
 				const purse = other.guest(2).profile as Profile<Wallet>;
@@ -175,7 +175,7 @@ export = () => {
 			}));
 	}
 
-	it("rule X4: a key that a server has loaded refunds at once, and still tells a successor its answer", () =>
+	it("rule X4: a session-locked shared key aborts new escrow requests, but one that it granted earlier is still settled", () =>
 		play((shop, world) => {
 			shop.crashAfter("Counters", () => shop.startDeposit());
 			const holder = new Bazaar(world);
@@ -188,7 +188,7 @@ export = () => {
 			successor.expectDeposit(true);
 		}));
 
-	it("rule X4: a key is migrated, and an older game version refunds instead of writing it", () =>
+	it("rule X4: an escrow migrates its shared key, and an older game version then refunds instead of writing to it", () =>
 		play((shop, world) => {
 			shop.pay();
 			const migrate = (data: unknown) => ({ ...(data as object), doubled: true });
@@ -200,7 +200,7 @@ export = () => {
 			same(`${shop.pay("e")} ${shop.ann.data().log.e}`, "aborted tr", "on the older version");
 		}));
 
-	it("rule X7: a refusal outdates the same request's grant that is still on its way", () =>
+	it("rule X7: if decide declines on a retry, the first attempt's delayed grant is never applied", () =>
 		play((shop, world) => {
 			let runs = 0;
 			const fickle = escrow(shop.players, shop.counters, "fickle", {
@@ -219,7 +219,7 @@ export = () => {
 			same(new Bazaar(world).counter().coins, 0, "the bank");
 		}));
 
-	it("rule X8: a key that never answers refunds after 60 s", () =>
+	it("rule X8: an escrow is aborted and refunded after 60 s if every request to its key fails", () =>
 		play((shop) => {
 			shop.fault("Counters", { effect: "failBefore" });
 			const running = shop.startDeposit();
@@ -230,7 +230,7 @@ export = () => {
 		}));
 
 	for (const lands of [true, false]) {
-		it(`rule X8: a grant in doubt answers undecided after 90 s, and is then ${lands ? "given" : "refunded"}`, () =>
+		it(`rule X8: an escrow with an unconfirmed write returns undecided after 90 s, and is later ${lands ? "completed" : "refunded"}`, () =>
 			play((shop, world) => {
 				shop.fault("Counters", { effect: "hang", lands, count: 1 });
 				shop.fault("Counters", { effect: "failBefore", until: world.now() + 150 });
@@ -242,7 +242,7 @@ export = () => {
 			}));
 	}
 
-	it("rule X9: a successor fences an origin that still lives", () =>
+	it("rule X9: once the player's next server refunds an open request, the first server's delayed write cannot grant it", () =>
 		play((shop, world) => {
 			shop.fault("Counters", { effect: "delay", seconds: 9, count: 1 });
 			const running = shop.startDeposit();
@@ -252,7 +252,7 @@ export = () => {
 			successor.expectDeposit(false);
 		}));
 
-	it("rule X9: a load does not wait for the key, and a long failure is warned of", () =>
+	it("rule X9: a player with an open request loads while the shared key fails, and Baton warns with escrow_unsettled", () =>
 		play((shop, world) => {
 			shop.crashAfter("Counters", () => shop.startDeposit());
 			world.faults.add({
@@ -268,7 +268,7 @@ export = () => {
 			successor.expectDeposit(true);
 		}));
 
-	it("rule X10: the answer stays until the settlement is stored", () =>
+	it("rule X10: the shared key keeps an escrow's answer until the player's goods are saved", () =>
 		play((shop, world) => {
 			shop.pay();
 			world.faults.add({ service: "MemoryStore", store: "CKTails", effect: "failBefore" });
@@ -281,7 +281,7 @@ export = () => {
 			shop.next().expectDeposit(true);
 		}));
 
-	it("rule X10: a successor leaves the answer, so that the origin is not granted again", () =>
+	it("rule X10: a request that the player's next server has settled is not granted again when the first server retries", () =>
 		play((shop, world) => {
 			shop.fault("Counters", { effect: "loseAnswer", count: 1 });
 			shop.startDeposit();
@@ -296,7 +296,7 @@ export = () => {
 		}));
 
 	for (const isGranted of [true, false]) {
-		it(`rules X11 and X12: a player who returns after a year is ${isGranted ? "given the goods" : "refunded"}`, () =>
+		it(`rules X11 and X12: a player who returns with an open request after a year is ${isGranted ? "given the goods" : "refunded"}`, () =>
 			play(
 				(shop, world) => {
 					shop.crashAfter(isGranted ? "Counters" : "Players", () => shop.startDeposit());
@@ -324,7 +324,7 @@ export = () => {
 			));
 	}
 
-	it("rule X11: an answer that the archive has not taken stays in the key", () =>
+	it("rule X11: an old escrow answer stays in the shared key if archiving it fails", () =>
 		play((shop, world) => {
 			shop.crashAfter("Counters", () => shop.startDeposit());
 			world.wait(200);
@@ -334,7 +334,7 @@ export = () => {
 			shop.next().expectDeposit(true);
 		}));
 
-	it("rule X12: an origin that wakes after its answer was archived is not granted again", () =>
+	it("rule X12: an escrow that retries after its answer was archived is not granted twice", () =>
 		play((shop, world) => {
 			shop.fault("Counters", { effect: "loseAnswer", count: 1 });
 			const outage = shop.fault("Counters", { effect: "failBefore" });
@@ -350,7 +350,7 @@ export = () => {
 			shop.expectDeposit(true);
 		}));
 
-	it("rule X12: a wall clock that is an hour wrong changes nothing", () => {
+	it("rule X12: open requests are settled correctly on servers whose clocks are wrong by an hour", () => {
 		for (const step of [-3600, 3600])
 			play((shop, world) => {
 				shop.server.stepClock(step);
@@ -364,7 +364,7 @@ export = () => {
 			});
 	});
 
-	it("rule X13: a key that is full of abandoned answers holds requests back, and is swept [long]", () =>
+	it("rule X13: a shared key full of a crashed server's answers rejects requests as busy until they are archived [long]", () =>
 		play((shop, world) => {
 			const define = (on: Shop | Bazaar) =>
 				escrow(on.players, on.counters, "big", { take: () => true, decide: () => "x".rep(4000) });
@@ -383,14 +383,14 @@ export = () => {
 			same(world.store("CKAnswers").keys().size(), 9, "archived answers");
 		}));
 
-	it("rule X13: large answers of living servers make room for each other [long]", () =>
+	it("rule X13: 30 concurrent escrow requests with answers of 4 KB all commit [long]", () =>
 		play((shop) => {
 			const big = escrow(shop.players, shop.counters, "big", { take: () => true, decide: () => "x".rep(4000) });
 			const calls = new Array<number>(30, 0).map(() => shop.start(() => big.run(shop.ann.profile, BANK, 0)));
 			same(calls.map((each) => shop.statusOf(each)).join(""), "committed".rep(30), "the statuses");
 		}));
 
-	it("rules X14 and X15: 30 servers take turns, and few calls are in vain [long]", () =>
+	it("rules X14 and X15: 90 deposits to one key from 30 servers all commit, with fewer than 330 requests [long]", () =>
 		play((shop, world) => {
 			const since = world.now();
 			same(
@@ -411,7 +411,7 @@ export = () => {
 			same(world.servers.filter(({ warnings }) => !warnings.isEmpty()).size(), 0, "servers that have warned");
 		}));
 
-	it("an overloaded key warns, and says how many shards it needs [long]", () =>
+	it("an escrow key overloaded by 120 servers causes a warning that suggests a number of shards [long]", () =>
 		play((_, world) => {
 			crowd(world, 120);
 			const advised = world.servers.mapFiltered(({ warnings }) =>
@@ -421,7 +421,7 @@ export = () => {
 			must(math.min(...advised) >= 3 && math.max(...advised) <= 8, advised.join());
 		}));
 
-	it("with strict conflicts, 100 writers of one key take 100 half calls; without, one call", () => {
+	it("in the emulator, 100 concurrent writes to one key take about 22 s with strictConflicts, and under 1 s without", () => {
 		const seconds = [false, true].map((strictConflicts) => {
 			let last = 0;
 			simulate({ profile: "live", switches: { strictConflicts } }, (world) => {

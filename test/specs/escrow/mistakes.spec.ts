@@ -17,7 +17,7 @@ function statusOf(shop: Shop, steps: Partial<Definition>): string {
 
 export = () => {
 	for (const api of APIS) {
-		describe(`on ${api}`, () => {
+		describe(`mistakes in an escrow's functions, on ${api}`, () => {
 			const check = (title: string, body: Parameters<typeof play>[0]) => it(title, () => play(body, { api }));
 
 			check("a take that pays without a refund throws, and takes nothing", (shop, world) => {
@@ -73,7 +73,7 @@ export = () => {
 		});
 	}
 
-	it("a call with a dot, or with a number for a key, says what to do", () =>
+	it("calling run or left with a dot, or run with a numeric key, throws an error that gives the fix", () =>
 		play(({ deposit, sword, ann }) => {
 			const dotted = (value: object) => value as Record<"run" | "left", (...args: Array<unknown>) => unknown>;
 			thrownBy(() => dotted(deposit).run(ann.profile, BANK, 1), "call run with a colon");

@@ -19,7 +19,7 @@ function custom(shop: Shop, steps: Partial<Parameters<typeof escrow<Wallet, Coun
 export = () => {
 	for (const api of APIS) {
 		describe(`an escrow on ${api}`, () => {
-			it("takes the payment before it yields, and commits with the answer", () =>
+			it("takes the payment before it yields, and returns committed with decide's answer", () =>
 				play(
 					(shop, world) => {
 						const running = shop.startDeposit();
@@ -54,7 +54,7 @@ export = () => {
 					{ api },
 				));
 
-			it("rule X1: the game never sees a request, and replacing all data keeps it", () =>
+			it("rule X1: hides its open request from the game's data, and keeps it if all the data is replaced", () =>
 				play(
 					(shop, world) => {
 						shop.fault("Counters", { effect: "hang", lands: true });
@@ -74,7 +74,7 @@ export = () => {
 					{ api },
 				));
 
-			it("rule X1: a trade carries an open request with its payment", () =>
+			it("rule X1: is refunded after a crash if a trade saved the payment while the request was open", () =>
 				play(
 					(shop, world) => {
 						const bob = shop.guest(2);
@@ -88,7 +88,7 @@ export = () => {
 					{ api },
 				));
 
-			it("gives a field named CKEscrow back as it was written, whatever it looks like", () => {
+			it("preserves a game's own field named CKEscrow, even one that looks like an open request", () => {
 				for (const own of ["text", { Kind: "CKEscrow", Open: { a: { Name: "deposit", Key: BANK, Order: 1 } } }])
 					play(
 						(shop, world) => {
@@ -108,7 +108,7 @@ export = () => {
 					);
 			});
 
-			it("keeps an order's text, also if it reads as a marker", () =>
+			it("preserves an order's string through a crash, even if it looks like one of Baton's escape codes", () =>
 				play(
 					(shop) => {
 						const tag = "\x01Baton:gap";
@@ -118,7 +118,7 @@ export = () => {
 					{ api },
 				));
 
-			it("serves ten clicks a second up to the coins, and answers busy at 50 open requests [long]", () =>
+			it("cannot overspend with rapid calls, and returns busy beyond 50 open requests [long]", () =>
 				play(
 					(shop, world) => {
 						const clicks = new Array<ReturnType<Shop["startDeposit"]>>();
@@ -137,7 +137,7 @@ export = () => {
 					{ api },
 				));
 
-			it("throws what take throws, or that it yields, with nothing taken", () =>
+			it("throws and takes nothing if take throws or yields", () =>
 				play(
 					(shop) => {
 						const run = custom(shop, {
@@ -153,7 +153,7 @@ export = () => {
 					{ api },
 				));
 
-			it("refuses an order that is too large or cannot be stored, with nothing taken", () =>
+			it("rejects an order that is over 4 KB or unstorable, and takes nothing", () =>
 				play(
 					(shop, world) => {
 						const run = custom(shop, {
@@ -176,7 +176,7 @@ export = () => {
 					{ api },
 				));
 
-			it("rule X3: a give that fails leaves the request to the next load, with a warning", () =>
+			it("rule X3: warns if give throws, and leaves the request open for a later load", () =>
 				play(
 					(shop, world) => {
 						const give = (data: Wallet) => {
@@ -201,7 +201,7 @@ export = () => {
 					{ api },
 				));
 
-			it("refunds a request whose decide throws, yields or answers too much, and warns", () => {
+			it("refunds and warns if decide throws, yields, returns over 4 KB or makes the data unstorable", () => {
 				const decides = [
 					(): unknown => error("on purpose"),
 					() => coroutine.yield(),
@@ -221,7 +221,7 @@ export = () => {
 					);
 			});
 
-			it("cannot begin inside another's take, which would undo its payment", () =>
+			it("throws if it is run inside another escrow's take", () =>
 				play(
 					(shop, world) => {
 						const run = custom(shop, {
@@ -234,7 +234,7 @@ export = () => {
 					{ api },
 				));
 
-			it("answers released after the player has left", () =>
+			it("returns released after the player has left", () =>
 				play(
 					(shop, world) => {
 						shop.ann.leave();
@@ -244,7 +244,7 @@ export = () => {
 					{ api },
 				));
 
-			it("stores and requests nothing new in a game that runs none", () =>
+			it("adds no field to the record and makes no request unless it is run", () =>
 				play(
 					(shop, world) => {
 						shop.server.run(() => shop.ann.replace((data) => (data.coins = 1)));
@@ -258,7 +258,7 @@ export = () => {
 		});
 	}
 
-	it("rule X1: neither check nor onChanged sees a request", () => {
+	it("rule X1: neither check nor onChanged sees an open escrow request in the data", () => {
 		const seen = new Array<defined>();
 		const check = (data: unknown) => seen.push((data as { CKEscrow?: defined }).CKEscrow ?? false) > 0;
 		play(
@@ -272,7 +272,7 @@ export = () => {
 		);
 	});
 
-	it("rule X1: a message, a lockless update and a transaction of an absent player keep the request", () =>
+	it("rule X1: an offline player's open request survives a message, a lockless update and a transaction", () =>
 		play((shop, world) => {
 			shop.fault("Counters", { effect: "hang", lands: true });
 			shop.startDeposit();
@@ -300,7 +300,7 @@ export = () => {
 			same(successor.ann.data().items.join(","), "sent,flushed,committed", "the items");
 		}));
 
-	it("settles a request whose answer came while the player was released for a teleport", () =>
+	it("an escrow that commits while the profile is released is settled after reacquire", () =>
 		play((shop, world) => {
 			const profile = shop.ann.profile as Profile<Wallet>;
 			shop.fault("Counters", { effect: "delay", seconds: 4, count: 1 });
@@ -312,7 +312,7 @@ export = () => {
 			shop.expectDeposit(true);
 		}));
 
-	it("works on data that are a list", () =>
+	it("an escrow works on a profile whose data is an array, even across a shutdown", () =>
 		play((shop, world) => {
 			const open = (bazaar: Shop) =>
 				bazaar.server.run(() => {
@@ -341,10 +341,10 @@ export = () => {
 			same(successor.profile.data.join(","), "coin,gem", "the list");
 		}));
 
-	describe("on ProfileStore's API", () => {
+	describe("an escrow on the ProfileStore drop-in", () => {
 		const api = "ProfileStore";
 
-		it("keeps the game's aliases, also when take declines", () =>
+		it("keeps the game's references into Data valid, whether take pays or declines", () =>
 			play(
 				(shop) => {
 					const { log, items } = shop.ann.data();
@@ -355,7 +355,7 @@ export = () => {
 				{ api },
 			));
 
-		it("cannot begin inside TradeAsync, which would undo its payment", () =>
+		it("throws if it is run inside TradeAsync", () =>
 			play(
 				(shop, world) => {
 					const store = shop.players as StoreOfProfiles<Wallet>;
@@ -368,7 +368,7 @@ export = () => {
 				{ api },
 			));
 
-		it("shows an admin no request, and an overwrite keeps it", () =>
+		it("hides its open request from GetAsync, and keeps it through SetAsync", () =>
 			play(
 				(shop, world) => {
 					const admin = new Shop(world, { api });
@@ -408,7 +408,7 @@ export = () => {
 			));
 	});
 
-	it("a wrong definition or call throws or fails, and says what to do", () =>
+	it("an invalid escrow or stock definition or call throws or returns an error that names the mistake", () =>
 		play((shop) => {
 			const { players, counters, ann } = shop;
 			const [take, decide] = [() => true, () => true];

@@ -77,7 +77,7 @@ function expectService(shop: Shop): void {
 
 export = () => {
 	for (const bytes of [30_000, 100_000, 300_000]) {
-		it(`rule E13: escrows on a key of ${bytes} bytes leave room for a transaction [long]`, () =>
+		it(`rule E13: nonstop escrows on a key of ${bytes} bytes leave enough write quota for a transaction [long]`, () =>
 			play((shop, world) => {
 				const statuses = crowd(world, bytes, 4);
 				world.wait(70);
@@ -90,14 +90,14 @@ export = () => {
 			}));
 	}
 
-	it("rule E13: so do servers that come all at once, and have booked no turn [long]", () =>
+	it("rule E13: a transaction commits within 8 s although 14 servers have just started escrows on its 300 KB key [long]", () =>
 		play((shop, world) => {
 			crowd(world, 300_000, 14);
 			world.wait(20);
 			payByLock(shop, 8);
 		}));
 
-	it("rule E13: escrows on a large key drop no edit on top of its transactions [long]", () => {
+	it("rule E13: escrows on a 300 KB key do not cause edits made during its transactions to be dropped [long]", () => {
 		const world = new World({ seed: 1, profile: "live", maxSeconds: 3000 });
 		const findings = new Findings(world);
 		const { failure = "" } = findings.play("escrows beside transactions", () => {
@@ -118,7 +118,7 @@ export = () => {
 		same(failure, "", "the alarms");
 	});
 
-	it("rule X21: counts of many stocks share one pace, and each gets its turn [long]", () =>
+	it("rule X21: polling left() on 20 stocks reads each two to four times a minute, and does not block sales [long]", () =>
 		play((shop, world) => {
 			for (const user of $range(2, 4)) shop.guest(user);
 			for (const hat of stocksOf(shop, 20)) every(2, shop, () => hat.left().unwrap());
@@ -132,7 +132,7 @@ export = () => {
 			expectService(shop);
 		}));
 
-	it("rule X21: a count grows stale at once while requests are short", () =>
+	it("rule X21: left() immediately returns the last known count while the request budget is low", () =>
 		play((shop, world) => {
 			const [hat] = stocksOf(shop, 1);
 			shop.server.run(() => hat.left());
@@ -144,7 +144,7 @@ export = () => {
 		}));
 
 	for (const what of ["peeks", "peeks that save first", "peeks at the past", "fetches", "first counts"]) {
-		it(`rule X21: ${what} give way to sales, saves and joins [long]`, () =>
+		it(`rule X21: a flood of ${what} does not block stock sales, saves or joins [long]`, () =>
 			play(
 				(shop, world) => {
 					const { counters } = shop;
@@ -168,7 +168,7 @@ export = () => {
 			));
 	}
 
-	it("rule X21: so do the views of ProfileStore's API [long]", () =>
+	it("rule X21: a flood of ProfileStore GetAsync calls does not block a stock sale [long]", () =>
 		play(
 			(shop, world) => {
 				const store = shop.players as unknown as { GetAsync(key: string): unknown };
@@ -182,7 +182,7 @@ export = () => {
 			{ api: "ProfileStore" },
 		));
 
-	it("rule X21: a sale's own look for another shard does not give way", () =>
+	it("rule X21: a sale whose shard is sold out finds another within 5 s, even with a low request budget", () =>
 		play(
 			(shop) => {
 				shop.buySword("first");

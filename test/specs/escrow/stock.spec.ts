@@ -17,7 +17,7 @@ function buyElsewhere({ world, options }: Shop, user: number, times: number): Ar
 
 export = () => {
 	for (const api of APIS) {
-		it(`on ${api}, one shard sells in order, and then refuses without a payment or a call`, () =>
+		it(`on ${api}, a one-shard stock sells serials in order, and once sold out returns refused without a payment or request`, () =>
 			play(
 				(shop, world) => {
 					const statuses = [1, 2, 3].map((at) => shop.buySword(`s${at}`));
@@ -36,7 +36,7 @@ export = () => {
 			));
 	}
 
-	it("rules X16 and X17: a server goes from shard to shard, and sold out is true", () => {
+	it("rules X16 and X17: a stock returns refused only after the serials of all its shards are sold", () => {
 		for (const [count, shards] of [
 			[7, 3],
 			[2, 5],
@@ -82,7 +82,7 @@ export = () => {
 			{ shards: 2 },
 		));
 
-	it("rule X17: a request in doubt stays with its shard", () =>
+	it("rule X17: a sale whose response is lost is retried on the same shard, and sells only one unit", () =>
 		play(
 			(shop, world) => {
 				shop.buySword();
@@ -98,7 +98,7 @@ export = () => {
 			{ count: 40, shards: 4 },
 		));
 
-	it("rule X18: a successor finds the grant on any shard, and writes nothing [long]", () => {
+	it("rule X18: after a crash, the next session finds a sale's serial on any shard without writing to the stock [long]", () => {
 		for (const seed of $range(1, 6))
 			play(
 				(shop, world) => {
@@ -114,7 +114,7 @@ export = () => {
 			);
 	});
 
-	it("rule X18: a successor fences the shards that have stock under the request's own count", () =>
+	it("rule X18: the next session cancels an open request on every shard, even if the stock's count has since been lowered", () =>
 		play(
 			(shop, world) => {
 				buyElsewhere(shop, 2, 1);
@@ -130,7 +130,7 @@ export = () => {
 			{ count: 3, shards: 3 },
 		));
 
-	it("left reads once a second on average, however often it is asked", () =>
+	it("left() makes fewer than two reads a second although it is called ten times a second", () =>
 		play(
 			(shop, world) => {
 				for (const _ of $range(1, 1200)) {
@@ -149,7 +149,7 @@ export = () => {
 			same(`${failureOf(left(shop)).type} ${left(shop).unwrap()}`, "roblox 10", "two answers");
 		}));
 
-	it("a stock is in its driver's scope, and Studio's is its own", () =>
+	it("each driver scope has its own stock, and so does Studio", () =>
 		play(
 			(shop, world) => {
 				shop.buySword();

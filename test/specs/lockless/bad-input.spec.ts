@@ -4,7 +4,7 @@ import { donation, GuildData, Hall, inHall, logOf, put } from "./guilds";
 
 export = () => {
 	describe("lockless: keys and user ids", () => {
-		it("a key that Roblox would refuse, or that Baton keeps, answers invalid_key", () => {
+		it("driver.lockless returns invalid_key for an invalid or reserved key", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				for (const key of ["", string.rep("k", 51), "CKTxn_1", "CKClock", "\xff"]) {
@@ -13,7 +13,7 @@ export = () => {
 			});
 		});
 
-		it("user ids that the store would refuse throw", () => {
+		it("driver.lockless throws for user ids that the DataStore would reject", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				for (const ids of [[1, 2, 3, 4, 5], [1.5], ["1"], "1"]) {
@@ -24,7 +24,7 @@ export = () => {
 	});
 
 	describe("lockless: update", () => {
-		it("what is no function throws; an error of the function is thrown on, and nothing is queued", () => {
+		it("throws if it is not given a function, rethrows its function's error, and queues nothing", () => {
 			inHall((hall, guild) => {
 				hall.fetch(guild).unwrap();
 				thrownBy(() => hall.run(() => guild.update({} as unknown as () => GuildData)));
@@ -34,7 +34,7 @@ export = () => {
 			});
 		});
 
-		it("data that do not pass answer invalid_data with their path, and nothing is queued", () => {
+		it("returns invalid_data and queues nothing if the result is unstorable or fails the check", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { check: (value) => (value as GuildData).bank >= 0 });
 				const guild = hall.open();
@@ -47,7 +47,7 @@ export = () => {
 			});
 		});
 
-		it("one that yields throws, and is ended there", () => {
+		it("throws and queues nothing if its function yields", () => {
 			inHall((hall, guild) => {
 				hall.fetch(guild).unwrap();
 				const { platform } = hall.server;
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("queued before the first fetch, one that throws, yields or makes bad data is dropped by the flush alone", () => {
+		it("queued before the first fetch is dropped at the flush if it throws, yields or is invalid, and others are saved", () => {
 			inHall((hall, guild, world) => {
 				const { platform } = hall.server;
 				hall.run(() => {
@@ -85,7 +85,7 @@ export = () => {
 			});
 		});
 
-		it("inside another update's function it throws, also where that runs in a flush", () => {
+		it("throws inside another update's function, even when that runs during a flush", () => {
 			inHall((hall, guild) => {
 				hall.run(() =>
 					guild.update((data) => {
@@ -99,7 +99,7 @@ export = () => {
 			});
 		});
 
-		it("one that changes nothing on this base is queued all the same: on another it may", () => {
+		it("is queued even if it changes nothing now, since it may change newer data at the flush", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Data: { bank: 0, log: [] } });
 				hall.fetch(guild).unwrap();
@@ -112,7 +112,7 @@ export = () => {
 			});
 		});
 
-		it("the data are frozen", () => {
+		it("leaves the data deeply frozen, as does fetch", () => {
 			inHall((hall, guild) => {
 				const data = hall.fetch(guild).unwrap();
 				must(table.isfrozen(data) && table.isfrozen(data.log), "the data can be changed");

@@ -3,8 +3,8 @@ import { failureOf, holds, must, same } from "../assertions";
 import { breakFlushes, foreignTxLock, Hall, inHall, KEY, logOf, put, stored } from "./guilds";
 
 export = () => {
-	describe("lockless: every caller has a profile of its own", () => {
-		it("one that is closed takes nothing from the others, and stores what was queued", () => {
+	describe("lockless: several handles for one key", () => {
+		it("closing one handle flushes the queued edits and leaves the other handles open", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const [shop, chat] = [hall.guild(), hall.guild()];
@@ -24,7 +24,7 @@ export = () => {
 			});
 		});
 
-		it("all see the same data, before any handler runs; a closed one hears nothing more", () => {
+		it("all handles have the new data before any onChanged fires, and a closed handle fires no more events", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const [shop, chat] = [hall.guild(), hall.guild()];
@@ -42,7 +42,7 @@ export = () => {
 			});
 		});
 
-		it("the closing driver closes all of them", () => {
+		it("driver.close flushes and closes all handles", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const [shop, chat] = [hall.guild(), hall.guild()];
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction takes any of them, and one record only once", () => {
+		it("a transaction accepts any open handle, and returns same_profile for two handles of one key", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const [shop, chat] = [hall.guild(), hall.guild()];
@@ -69,8 +69,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: one opening a key and server", () => {
-		it("shared while it is open, a new one afterwards", () => {
+	describe("lockless: opening a key", () => {
+		it("shares one underlying profile while the key is open, and creates a new one after close", () => {
 			inHall((hall, guild) => {
 				must(hall.open() === guild, "it is another one");
 				hall.close(guild).unwrap();
@@ -78,7 +78,7 @@ export = () => {
 			});
 		});
 
-		it("a key is either lockless or loaded: the other answers already_loaded, also while a load is under way", () => {
+		it("returns already_loaded if the key is loaded or loading, as load does for an open lockless key", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const { driver } = hall;
@@ -97,7 +97,7 @@ export = () => {
 			});
 		});
 
-		it("making one reads and writes nothing, and does not yield", () => {
+		it("makes no request and does not yield", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const since = world.now();
@@ -109,7 +109,7 @@ export = () => {
 	});
 
 	describe("lockless: close", () => {
-		it("flushes for the last time; then nothing is taken any more", () => {
+		it("flushes the queued edits, and later update, save and fetch calls return profile_closed", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				hall.close(guild).unwrap();
@@ -123,7 +123,7 @@ export = () => {
 			});
 		});
 
-		it("one that was never used writes nothing", () => {
+		it("writes nothing if the profile was never used", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				hall.close(hall.open()).unwrap();
@@ -131,7 +131,7 @@ export = () => {
 			});
 		});
 
-		it("while the store fails it answers with the error and goes on trying; the update lands once", () => {
+		it("returns an error during an outage but keeps retrying, and the edit is stored exactly once", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				const outage = breakFlushes(world, { effect: "loseAnswer" });
@@ -146,7 +146,7 @@ export = () => {
 			});
 		});
 
-		it("data that the store refuses for good are given up after two tries, with a warning, and the answer says so", () => {
+		it("returns an error, warns and stops retrying if the DataStore rejects the data permanently", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				breakFlushes(world, {
@@ -164,7 +164,7 @@ export = () => {
 	});
 
 	describe("lockless: the driver's close and the server's shutdown", () => {
-		it("everything is flushed, in parallel, and the driver opens no more", () => {
+		it("driver.close flushes all keys in parallel, and lockless then returns profile_closed", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const keys = [1, 2, 3, 4, 5, 6].map((n) => `Guild_${n}`);
@@ -178,7 +178,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction's lock is waited out within the bound", () => {
+		it("a shutdown waits for another server's transaction lock to expire, and then flushes", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock() });
 				const hall = new Hall(world);
@@ -189,7 +189,7 @@ export = () => {
 			});
 		});
 
-		it("rule 7.1: a transaction here that does not end is waited for until the bound; then what is queued lands all the same", () => {
+		it("rule 7.1: a shutdown waits about 20 s for an unfinished local transaction, and then flushes anyway", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				must(
@@ -213,7 +213,7 @@ export = () => {
 			});
 		});
 
-		it("what could not be flushed within 28 s is warned about, with its count", () => {
+		it("a shutdown that cannot flush ends within 30 s, and warns with the key and the number of unsaved edits", () => {
 			inHall((hall, guild, world) => {
 				for (const what of ["a", "b", "c"]) hall.give(guild, what).unwrap();
 				breakFlushes(world, { effect: "failBefore" });

@@ -19,15 +19,15 @@ import {
 const DEFAULTS = "the defaults";
 
 export = () => {
-	describe("lockless: fetch reads what is stored, and writes nothing", () => {
-		it(`gives ${DEFAULTS} where nothing is stored, and no record is made`, () => {
+	describe("lockless: fetch", () => {
+		it(`returns ${DEFAULTS} for a missing key, and creates no record`, () => {
 			inHall((hall, guild, world) => {
 				same(hall.fetch(guild).unwrap().bank, 0, "the bank");
 				same(stored(world), undefined, "the record");
 			});
 		});
 
-		it("past every cache: what another server has just written is seen", () => {
+		it("bypasses the cache, so it sees what another server has just written", () => {
 			simulate({}, (world) => {
 				const [one, two] = [new Hall(world), new Hall(world)];
 				const [here, there] = [one.open(), two.open()];
@@ -38,7 +38,7 @@ export = () => {
 			});
 		});
 
-		it("gives what is stored with the queued updates on top", () => {
+		it("returns the stored data with the queued edits applied, and writes nothing", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Data: { bank: 10, log: [] } });
 				hall.give(guild, "a", 1).unwrap();
@@ -49,7 +49,7 @@ export = () => {
 			});
 		});
 
-		it("a flush that has landed but was not answered is not counted twice", () => {
+		it("does not apply a queued edit twice if its flush was stored but the response was lost", () => {
 			inHall((hall, guild, world) => {
 				hall.fetch(guild).unwrap();
 				hall.give(guild, "a", 1).unwrap();
@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("I11: a read that began before a flush was answered does not take the data back", () => {
+		it("I11: does not return data older than a flush that finished while it was reading", () => {
 			inHall((hall, guild, world) => {
 				hall.fetch(guild).unwrap();
 				world.faults.add({
@@ -83,7 +83,7 @@ export = () => {
 			});
 		});
 
-		it("calls made while one reads share one more read", () => {
+		it("calls made during a running fetch share one further read", () => {
 			inHall((hall, guild, world) => {
 				const calls = [1, 2, 3, 4].map(() => hall.start(() => guild.fetch()));
 				world.waitUntil(() => calls.every(({ answer }) => answer?.success === true));
@@ -91,7 +91,7 @@ export = () => {
 			});
 		});
 
-		it("a failing store is tried as often as retryAttempts says, then the error is told", () => {
+		it("makes retryAttempts attempts during an outage, and then returns the error", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { retryAttempts: 3, retryBase: 1 });
 				const guild = hall.open();
@@ -103,12 +103,12 @@ export = () => {
 		});
 	});
 
-	describe("lockless: fetch resolves what it finds (rule 6.4), and the next flush clears it", () => {
+	describe("lockless: a record with an unfinished commit (rule 6.4)", () => {
 		for (const [outcome, bank] of [
 			["committed", 100],
 			["aborted", 0],
 		] as const) {
-			it(`a Pending whose marker says ${outcome}`, () => {
+			it(`fetch follows a marker that says ${outcome}, and the next flush clears the pending transaction`, () => {
 				simulate({}, (world) => {
 					put(world, { Pending: foreignPending() });
 					mark(world, "x1", outcome);
@@ -125,7 +125,7 @@ export = () => {
 			});
 		}
 
-		it("an undecided one is waited for until its marker is there", () => {
+		it("fetch waits until an undecided transaction's marker appears", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
 				const fetched = hall.start(() => guild.fetch());
@@ -137,7 +137,7 @@ export = () => {
 			});
 		});
 
-		it("a marker that could not be read is asked for again, as often as any request", () => {
+		it("fetch retries a failed read of the marker with the usual backoff", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
 				mark(world, "x1", "committed");
@@ -147,7 +147,7 @@ export = () => {
 			});
 		});
 
-		it("one that has expired is aborted in its marker first, and only then are data given", () => {
+		it("fetch marks an undecided transaction as aborted once it expires, and returns the old data", () => {
 			for (const [expires, seconds] of [
 				[undefined, 60],
 				[20, 20],
@@ -163,7 +163,7 @@ export = () => {
 			}
 		});
 
-		it("rule 2.2: one that is old by the store's own time is not waited for by a reader who sees it for the first time", () => {
+		it("rule 2.2: fetch immediately aborts a transaction that has already expired by the DataStore's clock", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending() });
 				world.wait(100);
@@ -179,7 +179,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.4: it grows no younger where somebody else has written the record of a dead session since", () => {
+		it("rule 9.4: fetch treats a crashed session's transaction as expired even if others have written the record since", () => {
 			simulate({}, (world) => {
 				const Lock = foreignTxLock({ Tx: undefined });
 				put(world, { Pending: foreignPending(), Lock });
@@ -197,7 +197,7 @@ export = () => {
 			});
 		});
 
-		it("a closing server forces it after 12 s", () => {
+		it("a shutdown aborts another server's undecided transaction after 12 s, and then flushes", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
 				hall.give(guild, "a", 1).unwrap();
@@ -209,7 +209,7 @@ export = () => {
 			});
 		});
 
-		it("a verdict counts only while the same Pending is on the record: cleared in between, the record is read again", () => {
+		it("a waiting fetch returns the new data if the transaction finishes and its marker is deleted in the meantime", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
 				const fetched = hall.start(() => guild.fetch());
@@ -221,7 +221,7 @@ export = () => {
 			});
 		});
 
-		it("nor is a verdict that takes its time one on a record that has moved on meanwhile (rule 6.4)", () => {
+		it("fetch returns the committed data if its abort arrives after the transaction has finished (rule 6.4)", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending({ Expires: 5 }) });
 				const slow = { effect: "delay", stage: "arrive", seconds: 5 } as const;
@@ -236,7 +236,7 @@ export = () => {
 			});
 		});
 
-		it("I13: one that its coordinator gave all the time in the world is waited for for two minutes", () => {
+		it("I13: fetch returns unresolved_transaction after two minutes if the transaction's expiry is far away", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending({ Expires: 100_000 }) });
 				const fetched = hall.start(() => guild.fetch());
@@ -246,7 +246,7 @@ export = () => {
 			});
 		});
 
-		it("a marker that says something else is an error, and the record stays", () => {
+		it("fetch and save return tx_marker_invalid for a corrupt marker, and leave the transaction pending", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
 				mark(world, "x1", "maybe");
@@ -257,7 +257,7 @@ export = () => {
 			});
 		});
 
-		it("a trade's pointer: its journal says what the data are; without one it is an error", () => {
+		it("fetch and save return errors if a trade's journal is missing or lacks this record", () => {
 			const entries = (state: string) => ({
 				Kind: "CKTransaction",
 				Token: "j1",
@@ -278,7 +278,7 @@ export = () => {
 			});
 		});
 
-		it("a record under another transaction's lock is read all the same: that lock is about writing", () => {
+		it("fetch reads a record even while another server's transaction has locked it", () => {
 			simulate({}, (world) => {
 				put(world, { Data: { bank: 4, log: [] }, Lock: foreignTxLock() });
 				const hall = new Hall(world);
@@ -287,8 +287,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: what cannot be read is left as it is", () => {
-		it("outdated, other migrations, no Baton record, data that do not pass", () => {
+	describe("lockless: invalid, legacy and unmigrated records", () => {
+		it("fetch and save fail without writing if the record is outdated, malformed, invalid or cannot be migrated", () => {
 			simulate({}, (world) => {
 				const cases: ReadonlyArray<[key: string, value: object, kind: string]> = [
 					["newer", { Data: { bank: 0, log: [] }, Meta: { Turn: 1, Migrations: ["a", "b"] } }, "outdated"],
@@ -331,7 +331,7 @@ export = () => {
 			});
 		});
 
-		it("what importLegacy makes is filled from the defaults, as a peek and a load give it", () => {
+		it("fetch adds missing defaults to the result of importLegacy", () => {
 			simulate({}, (world) => {
 				world.store(STORE).set(KEY, { coins: 5 });
 				const hall = new Hall(world, {
@@ -341,7 +341,7 @@ export = () => {
 			});
 		});
 
-		it("importLegacy takes a value of another kind in, for fetch and flush alike", () => {
+		it("both fetch and save convert a legacy value with importLegacy", () => {
 			simulate({}, (world) => {
 				world.store(STORE).set(KEY, { coins: 6 });
 				const hall = new Hall(world, {
@@ -355,7 +355,7 @@ export = () => {
 			});
 		});
 
-		it("a record of an older format is migrated on the way, and stored so by the next flush", () => {
+		it("fetch migrates an old record, and the next flush stores the migrated data", () => {
 			simulate({}, (world) => {
 				put(world, { Data: { coins: 6 } });
 				const hall = new Hall(world, {

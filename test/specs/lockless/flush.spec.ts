@@ -9,8 +9,8 @@ const pointer = { Key: "CKTxn_1", Token: "j1" };
 const pending = { Id: "x1", Data: { n: 7 }, Migrations: ["a"], JobId: "S1" };
 
 export = () => {
-	describe("flush: what is stored, and the updates on top", () => {
-		it("makes a record of the defaults where nothing is stored; it has had no lock", () => {
+	describe("a flush's write", () => {
+		it("creates an unlocked record from the defaults and the edits if the key is missing", () => {
 			const { write } = written(
 				flush(undefined, undefined, flushing({ updates: [add(5, 3)], migrations: ["a"] })),
 			);
@@ -22,7 +22,7 @@ export = () => {
 			);
 		});
 
-		it("applies the updates in order, and writes the lane", () => {
+		it("applies the edits in order, and records the writer's flush number in Meta.Flushed", () => {
 			const updates = [
 				add(5, 1),
 				{ number: 5, apply: (data: unknown) => ok({ n: (data as { n: number }).n * 10 }) },
@@ -32,7 +32,7 @@ export = () => {
 			expect(written(decision).write.Meta.Flushed?.w1).to.equal(1_000_000);
 		});
 
-		it("keeps everything else of the record, but for ReleasedToken (rule 4.3)", () => {
+		it("keeps the record's other Meta fields, except ReleasedToken (rule 4.3)", () => {
 			const meta = {
 				Turn: 4,
 				TransactionIds: ["i1"],
@@ -52,24 +52,24 @@ export = () => {
 			);
 		});
 
-		it("drops an update that the stored data refuse, and no other", () => {
+		it("drops an edit that fails on the stored data, and applies the others", () => {
 			const decision = written(flush(record(), 1000, flushing({ updates: [add(5, 1), refusing(5), add(6, 1)] })));
 			expect(numberIn(decision)).to.equal(3);
 			expect(decision.refused.size()).to.equal(1);
 			expect(decision.refused[0].index).to.equal(1);
 		});
 
-		it("writes nothing where there is nothing to apply, clear or lock", () => {
+		it("is skipped if there is nothing to apply, clear or lock", () => {
 			expect(keepOf(record(), flushing())).to.equal("clean");
 			expect(keepOf(undefined, flushing())).to.equal("clean");
 		});
 
-		it("clears a dead lock that it meets, also where there is nothing to apply: I14, no residue", () => {
+		it("I14: clears an expired transaction lock even if there are no edits", () => {
 			const expired = flushing({ claim: claim({ token: "", storeNow: 2000, txTtlSeconds: 10 }) });
 			expect(written(flush(record({ Lock: txLock() }), 1000, expired)).write.Lock).to.equal(undefined);
 		});
 
-		it("run again on other bases, it answers as if it ran once", () => {
+		it("gives the same result after earlier runs on other data, and writes nothing on its own result", () => {
 			const request = flushing({ updates: [add(5, 1), refusing(5)] });
 			flush(record({ Data: { n: 100 } }), 1000, request);
 			flush(undefined, undefined, request);
@@ -81,15 +81,15 @@ export = () => {
 		});
 	});
 
-	describe("flush: rule 6.6, lanes", () => {
-		it("applies those above the writer's entry only", () => {
+	describe("rule 6.6: flush numbers make each lockless edit apply once", () => {
+		it("a flush skips edits whose number the record already has for that writer", () => {
 			const stored = record({}, { Flushed: { w1: 5 } });
 			expect(numberIn(flush(stored, 1000, flushing({ updates: [add(4, 100), add(5, 10), add(6, 1)] })))).to.equal(
 				2,
 			);
 		});
 
-		it("a late or doubled flush that lands after a later one changes nothing", () => {
+		it("a flush that is repeated, or arrives after a newer one, changes nothing", () => {
 			const first = flushing({ stamp: 5, updates: [add(5, 1)] });
 			const second = flushing({ stamp: 6, updates: [add(5, 1), add(6, 2)] });
 			const after = written(flush(record(), 1000, second)).write;
@@ -97,13 +97,13 @@ export = () => {
 			expect(keepOf(after, second)).to.equal("clean");
 		});
 
-		it("a flush that landed and was not answered is not applied again by the next, which carries it", () => {
+		it("a flush that resends the edits of an unconfirmed earlier flush does not apply them twice", () => {
 			const landed = written(flush(record(), 1000, flushing({ stamp: 5, updates: [add(5, 1)] }))).write;
 			const request = flushing({ stamp: 6, updates: [add(5, 1), add(6, 2)] });
 			expect(numberIn(flush(landed, 1000, request))).to.equal(4);
 		});
 
-		it("without an entry, a first number that is not above the floor writes nothing and is to be renumbered", () => {
+		it("a writer unknown to the record must renumber its edits if the first is not above FlushFloor", () => {
 			const stored = record({}, { FlushFloor: 5 });
 			const decision = flush(stored, 1000, flushing({ updates: [add(5, 1), add(6, 1)] }));
 			expect(decision.write === undefined && decision.keep === "renumber" && decision.floor).to.equal(5);
@@ -113,7 +113,7 @@ export = () => {
 			expect(keepOf(known, flushing({ updates: [add(5, 1)] }))).to.equal("wrote");
 		});
 
-		it("closing removes the entry and raises the floor to it, so that a late flush of that writer lands nowhere", () => {
+		it("closing removes the writer's entry and raises FlushFloor, so that its late flushes write nothing", () => {
 			const stored = record({}, { Flushed: { w1: 5, w2: 9 }, FlushFloor: 2 });
 			const { write } = written(flush(stored, 1000, flushing({ closes: true })));
 			expect(textOf(write.Meta.Flushed)).to.equal(textOf({ w2: 9 }));
@@ -122,7 +122,7 @@ export = () => {
 			expect(keepOf(write, flushing({ closes: true }))).to.equal("clean");
 		});
 
-		it("an entry that is a day old by store time goes with any write, and the floor rises to the highest of them", () => {
+		it("a flush removes other writers' entries that are over a day old, and raises FlushFloor to the highest", () => {
 			const now = 200_000;
 			const old = (now - 86_401) * 1000;
 			const young = (now - 86_399) * 1000;
@@ -138,7 +138,7 @@ export = () => {
 			expect(keepOf(write, flushing({ writer: "w2", updates: [add(old, 1)] }))).to.equal("renumber");
 		});
 
-		it("no entry goes by age where the store has no time, and none by count", () => {
+		it("on a backend without a clock, no writer's entry is removed, however old or numerous", () => {
 			const entries: Record<string, number> = {};
 			for (let index = 0; index < 300; index++) entries[`other${index}`] = 1;
 			const request = flushing({
@@ -151,20 +151,20 @@ export = () => {
 			expect(count).to.equal(301);
 		});
 
-		it("updates that waited for days leave a young entry: its number is that of the write, not of the updates", () => {
+		it("a writer's entry gets the time of the flush, even if its edits were queued days earlier", () => {
 			const { write } = written(flush(record(), 1000, flushing({ stamp: 900_000_000, updates: [add(5, 1)] })));
 			expect(write.Meta.Flushed?.w1).to.equal(900_000_000);
 		});
 	});
 
-	describe("flush: rules 2.3 and 6.3, locks and undecided outcomes are not passed over", () => {
+	describe("rules 2.3 and 6.3: a flush of a record with a lock or an unfinished commit", () => {
 		const updates = [add(5, 1)];
 
-		it("a live session lock keeps it out", () => {
+		it("writes nothing under an unexpired session lock", () => {
 			expect(keepOf(record({ Lock: lock() }), flushing({ updates }))).to.equal("held");
 		});
 
-		it("a stale one is cleared by the write; its holder's presence is asked for first", () => {
+		it("clears an expired session lock, but checks the holder's heartbeat first if it has one", () => {
 			const late = { token: "", storeNow: 2000 };
 			const { write } = written(flush(record({ Lock: lock() }), 1000, flushing({ updates, claim: claim(late) })));
 			expect(write.Lock).to.equal(undefined);
@@ -176,7 +176,7 @@ export = () => {
 			expect(keepOf(record({ Lock: lock({ Presence: true }) }), silent)).to.equal("wrote");
 		});
 
-		it("another transaction's lock is busy until it expires: 10 s, or what it says itself", () => {
+		it("writes nothing under a transaction's lock until that expires, after 10 s or its own Expires", () => {
 			const at = (storeNow: number) =>
 				flushing({ updates, claim: claim({ token: "", storeNow, txTtlSeconds: 10 }) });
 			expect(keepOf(record({ Lock: txLock() }), at(1010))).to.equal("held");
@@ -187,7 +187,7 @@ export = () => {
 			expect(keepOf(record({ Lock: txLock() }), seen)).to.equal("wrote");
 		});
 
-		it("rule 1.4: a lock of this server that nothing here owns is taken only once it was named; a running one's never", () => {
+		it("rule 1.4: clears this server's orphaned lock only if given its token, and never a running transaction's", () => {
 			const own = record({ Lock: txLock({ JobId: "S2" }) });
 			expect(keepOf(own, flushing({ updates }))).to.equal("orphan");
 			expect(keepOf(own, flushing({ updates, takeOrphan: "t9" }))).to.equal("orphan");
@@ -196,7 +196,7 @@ export = () => {
 			expect(keepOf(own, flushing({ updates, claim: running, takeOrphan: "t1" }))).to.equal("held");
 		});
 
-		it("a Pending or a pointer that is not named keeps it out, with what is needed to resolve it", () => {
+		it("writes nothing over an unresolved transaction or trade, and reports it to the caller", () => {
 			const met = flush(record({ Pending: pending }), 900, flushing({ updates }));
 			expect(met.write === undefined && met.keep === "pending" && met.pending.Id).to.equal("x1");
 			expect(met.write === undefined && met.keep === "pending" && met.updatedTime).to.equal(900);
@@ -204,7 +204,7 @@ export = () => {
 			expect(keepOf(record({ Pending: pending }), locking())).to.equal("pending");
 		});
 
-		it("a decided Pending is applied or dropped, and the updates are replayed on that base", () => {
+		it("applies a committed transaction or discards an aborted one, and then applies the edits", () => {
 			const migrations = ["a"];
 			const committed = flushing({ updates, migrations, decided: [{ id: "x1", outcome: "committed" }] });
 			const after = flush(record({ Pending: pending }), 1000, committed);
@@ -214,22 +214,22 @@ export = () => {
 			expect(numberIn(flush(record({ Pending: pending }), 1000, aborted))).to.equal(2);
 		});
 
-		it("clears a decided Pending also with nothing to apply", () => {
+		it("applies a committed transaction even if there are no edits", () => {
 			const request = flushing({ migrations: ["a"], decided: [{ id: "x1", outcome: "committed" }] });
 			expect(numberIn(flush(record({ Pending: pending }), 1000, request))).to.equal(7);
 		});
 
-		it("compares the migrations of what a decided Pending leaves, not of what it replaces", () => {
+		it("returns outdated if a committed transaction's data has a newer migration", () => {
 			const stored = record({ Pending: { ...pending, Migrations: ["a", "b"] } });
 			const request = flushing({ updates, migrations: ["a"], decided: [{ id: "x1", outcome: "committed" }] });
 			expect(keepOf(stored, request)).to.equal("outdated");
 		});
 	});
 
-	describe("flush: an old server never overwrites a lockless key that a newer one has migrated", () => {
+	describe("a flush of a record in another format", () => {
 		const updates = [add(5, 1)];
 
-		it("leaves a newer or foreign format, and what is no record, as they are", () => {
+		it("writes nothing if the record has newer or different migrations, or is not a Baton record", () => {
 			expect(keepOf(record({}, { Migrations: ["a"] }), flushing({ updates }))).to.equal("outdated");
 			expect(keepOf(record({}, { Migrations: ["b"] }), flushing({ updates, migrations: ["a"] }))).to.equal(
 				"mismatch",
@@ -237,26 +237,26 @@ export = () => {
 			expect(keepOf({ coins: 1 }, flushing({ updates }))).to.equal("invalid");
 		});
 
-		it("writes an older one in this server's format", () => {
+		it("stores an older record in migrated form, with the edits applied", () => {
 			const request = flushing({ updates, migrations: ["a"], deliver: () => ok({ data: { n: 50 }, taken: [] }) });
 			const decision = flush(record(), 1000, request);
 			expect(numberIn(decision)).to.equal(51);
 			expect(written(decision).write.Meta.Migrations.join()).to.equal("a");
 		});
 
-		it("stored data that do not pass are left as they are", () => {
+		it("writes nothing if migrating the stored data fails", () => {
 			const request = flushing({ updates, deliver: () => err(new BatonError("migration_failed", "no")) });
 			expect(keepOf(record(), request)).to.equal("refused");
 		});
 
-		it("takes in what importLegacy makes of another value", () => {
+		it("applies the edits to the result of importLegacy for a legacy value", () => {
 			const request = flushing({ updates, importLegacy: (value) => ({ n: (value as { coins: number }).coins }) });
 			expect(numberIn(flush({ coins: 4 }, 1000, request))).to.equal(5);
 		});
 	});
 
-	describe("flush with a lock: rule 6.5, flush, lock and snapshot are one write", () => {
-		it("opens a turn, with the updates applied and the data as locked", () => {
+	describe("rule 6.5: a flush that also locks the key for a transaction", () => {
+		it("applies the edits, takes the lock and returns the data in one write", () => {
 			const decision = written(flush(record(), 1000, locking({ updates: [add(5, 1)], lock: { expires: 20 } })));
 			expect(textOf(decision.write.Lock)).to.equal(
 				textOf({ JobId: "S2", Token: "t2", Turn: 2, Seq: 0, Time: 1000, Tx: true, Expires: 20 }),
@@ -265,7 +265,7 @@ export = () => {
 			expect(textOf(decision.data)).to.equal(textOf({ n: 2 }));
 		});
 
-		it("also without updates, and where nothing is stored", () => {
+		it("creates a locked record for a missing key, even without edits", () => {
 			const decision = written(flush(undefined, undefined, locking()));
 			expect(decision.write.Lock?.Turn).to.equal(1);
 			expect(decision.write.Meta.Turn).to.equal(1);
@@ -273,7 +273,7 @@ export = () => {
 			expect(decision.write.Meta.Flushed).to.equal(undefined);
 		});
 
-		it("rule 1.2: its own token there is its own earlier run, before any refusal: nothing is written", () => {
+		it("rule 1.2: recognizes its own lock on a retry and writes nothing, even if the record has a newer migration", () => {
 			const stored = record({ Lock: txLock({ JobId: "S2", Token: "t2" }) }, { Migrations: ["newer"] });
 			const decision = flush(stored, 1000, locking({ updates: [add(5, 1)] }));
 			expect(decision.write === undefined && decision.keep).to.equal("mine");
@@ -282,11 +282,11 @@ export = () => {
 			);
 		});
 
-		it("rule 1.1: its own token in ReleasedToken was given back: it takes nothing", () => {
+		it("rule 1.1: takes no lock if it arrives after its own lock was released", () => {
 			expect(keepOf(record({}, { ReleasedToken: "t2" }), locking({ updates: [add(5, 1)] }))).to.equal("released");
 		});
 
-		it("takes over an expired lock of another transaction, and no live one", () => {
+		it("takes over another transaction's lock only if that has expired", () => {
 			const live = record({ Lock: txLock() });
 			expect(keepOf(live, locking())).to.equal("held");
 			const { write } = written(flush(live, 1000, locking({ claim: claim({ expiredTxTurn: 1 }) })));

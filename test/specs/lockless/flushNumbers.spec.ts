@@ -4,7 +4,7 @@ import { flushPositionOf, FlushNumbers, flushNumbersAfter } from "../../../src/r
 const NOW = 1_800_000_000_000;
 const DAY = 86_400_000;
 
-/** The lanes as a text: every entry by name, then the floor. */
+/** Formats the flush numbers: each writer's entry, sorted by name, and then the floor. */
 function textOf({ Flushed, FlushFloor }: FlushNumbers): string {
 	const entries = new Array<string>();
 	for (const [writer, entry] of pairs((Flushed ?? {}) as Record<string, number>)) entries.push(`${writer}=${entry}`);
@@ -14,14 +14,14 @@ function textOf({ Flushed, FlushFloor }: FlushNumbers): string {
 
 // Rule 6.6.
 export = () => {
-	it("a write keeps every other writer's entry, and sets its own", () => {
+	it("a flush sets its writer's number in Meta.Flushed, and keeps those of other writers", () => {
 		expect(textOf(flushNumbersAfter({ Flushed: { a: 5, b: 6 } }, { writer: "a", stamp: 9 }))).to.equal(
 			"a=9,b=6 floor nil",
 		);
 		expect(textOf(flushNumbersAfter({ Flushed: { a: 5 } }, { writer: "b" }))).to.equal("a=5 floor nil");
 	});
 
-	it("whoever removes an entry raises the floor to it, never lowers it", () => {
+	it("removing a writer's flush number raises FlushFloor to that number, and never lowers it", () => {
 		const closed = (FlushFloor: number | undefined) =>
 			textOf(flushNumbersAfter({ Flushed: { a: 5, b: 6 }, FlushFloor }, { writer: "a", closes: true }));
 		expect(closed(undefined)).to.equal("b=6 floor 5");
@@ -29,7 +29,7 @@ export = () => {
 		expect(closed(8)).to.equal("b=6 floor 8");
 	});
 
-	it("another writer's entry goes when it is a day old by the store's time, and not before, nor without such a time", () => {
+	it("another writer's flush number is removed only once it is over a day old by the DataStore's clock", () => {
 		const lanes = { Flushed: { old: NOW - DAY - 1, young: NOW - DAY } };
 		const kept = `young=${NOW - DAY} floor ${NOW - DAY - 1}`;
 		expect(textOf(flushNumbersAfter(lanes, { writer: "a", now: NOW }))).to.equal(kept);
@@ -38,7 +38,7 @@ export = () => {
 		);
 	});
 
-	it("a writer's own entry goes only when it says so, however old it is", () => {
+	it("a writer removes its own flush number only when it closes, however old that number is", () => {
 		const lanes = { Flushed: { a: NOW - 2 * DAY } };
 		expect(textOf(flushNumbersAfter(lanes, { writer: "a", now: NOW }))).to.equal(`a=${NOW - 2 * DAY} floor nil`);
 		expect(textOf(flushNumbersAfter(lanes, { writer: "a", now: NOW, closes: true }))).to.equal(
@@ -46,7 +46,7 @@ export = () => {
 		);
 	});
 
-	it("a writer with an entry goes on above it; one without starts above the floor, or numbers anew", () => {
+	it("a known writer continues above its stored flush number, and a new one must start above FlushFloor", () => {
 		const standing = (lanes: FlushNumbers, first?: number) => {
 			const lane = flushPositionOf(lanes, "a", first);
 			return "floor" in lane ? `floor ${lane.floor}` : `above ${lane.above}`;

@@ -2,7 +2,7 @@ import { must } from "../assertions";
 import { play, recordOf, STORE } from "../game";
 
 export = () => {
-	it("handles that the game drops are collected; one with a handler, and one that it keeps, go on", () => {
+	it("unreferenced lockless handles are garbage collected, while referenced ones and those with listeners keep working", () => {
 		play((host) => {
 			const open = () => host.driver.lockless("Guild").unwrap();
 			const dropped = new WeakSet<object>();
@@ -29,7 +29,7 @@ export = () => {
 		});
 	});
 
-	it("a key with 50 recent writers is warned about once; writers of an hour ago do not count", () => {
+	it("Baton warns once when 50 servers have recently written a lockless key, not counting writes from an hour ago", () => {
 		for (const [others, age, warnings] of [
 			[48, 0, 0],
 			[49, 0, 1],

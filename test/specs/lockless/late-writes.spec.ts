@@ -60,10 +60,10 @@ const STEPS: ReadonlyArray<[name: string, step: (world: World, hall: Hall) => vo
 ];
 
 export = () => {
-	describe("lockless: rules 6.6 and 8.1, every write lands late, once and twice, at every later step", () => {
+	describe("lockless: rules 6.6 and 8.1, each edit is applied exactly once", () => {
 		for (const [name, step] of STEPS) {
 			for (const effect of ["duplicate", "landLate"] as const) {
-				it(`a flush (${effect}), ${name}`, () => {
+				it(`if a delayed copy of its flush (${effect}) arrives ${name}`, () => {
 					inHall((hall, guild, world) => {
 						hall.give(guild, "a").unwrap();
 						breakFlushes(world, { effect, seconds: 60, count: 1 });
@@ -78,7 +78,7 @@ export = () => {
 			}
 		}
 
-		it("the removal of the entry lands twice, the second time after the key was opened anew and flushed", () => {
+		it("if close's last write is repeated after the key was reopened and flushed", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				breakFlushes(world, { effect: "duplicate", seconds: 60, nth: 2, count: 1 });
@@ -93,7 +93,7 @@ export = () => {
 			});
 		});
 
-		it("a flush whose server died after sending it lands once", () => {
+		it("if its flush arrives after its server has crashed", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				const sent = breakFlushes(world, { effect: "landLate", seconds: 30, count: 1 });
@@ -109,7 +109,7 @@ export = () => {
 			});
 		});
 
-		it("many servers, every fifth answer lost, every seventh doubled late: each donation is there once [long]", () => {
+		it("if four servers flush while responses are lost and writes are delayed or repeated at random [long]", () => {
 			for (const seed of [1, 2, 3]) {
 				simulate({ seed, profile: "live", switches: { limits: false } }, (world) => {
 					breakFlushes(world, { effect: "loseAnswer", chance: 0.2, until: 200 });
@@ -140,8 +140,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: rule 6.6, lanes that are closed or a day old", () => {
-		it("a writer whose first number is not above the floor takes a new one, and its update lands once", () => {
+	describe("lockless: rule 6.6, removing writers' flush numbers", () => {
+		it("a writer whose flush number is below FlushFloor picks a higher one, and its edit is applied once", () => {
 			simulate({}, (world) => {
 				const floor = (world.cloudTime() + 5000) * 1000;
 				put(world, { Meta: { Turn: 1, Migrations: [], FlushFloor: floor } });
@@ -158,7 +158,7 @@ export = () => {
 			});
 		});
 
-		it("the entry of a server that died is removed a day later by whoever writes; its late flush lands nowhere", () => {
+		it("a crashed server's number is removed a day later, and a late copy of its flush then changes nothing", () => {
 			simulate({ maxSeconds: 3 * DAY }, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
@@ -181,7 +181,7 @@ export = () => {
 			});
 		});
 
-		it("closing removes the entry, so that nothing of a writer stays behind", () => {
+		it("close stores the edits and removes the writer's number from the record", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				hall.close(guild).unwrap();
@@ -191,8 +191,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: a flush that is not answered for an hour is unknown (rule 6.6), and says so", () => {
-		it("its updates are dropped with a warning, those that were not sent that long ago are kept, and land once", () => {
+	describe("lockless: edits whose flush has been unconfirmed for an hour (rule 6.6)", () => {
+		it("are dropped with a flush_unknown warning, while newer edits are kept and saved", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 10 });
 				const guild = hall.open();
@@ -220,7 +220,7 @@ export = () => {
 			});
 		});
 
-		it("whoever waits hears unknown_outcome [long]", () => {
+		it("make a waiting save return unknown_outcome [long]", () => {
 			simulate({}, (world) => {
 				// So many tries that the hour passes while save waits.
 				const hall = new Hall(world, { retryAttempts: 400, retryBase: 0, flushSeconds: 10_000 });
@@ -234,7 +234,7 @@ export = () => {
 			});
 		});
 
-		it("one that landed all the same, long after, is applied once, and not over what came after it", () => {
+		it("are not applied if that flush finally arrives after a newer one", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 10 });
 				const guild = hall.open();

@@ -5,8 +5,8 @@ import { failureOf as errorOf, must as check, near, same } from "../assertions";
 import { donation, foreignPending, foreignTxLock, Hall, KEY, logOf, mark, put, stored, STORE, USUAL } from "./guilds";
 
 export = () => {
-	describe("lockless: rule 2.3, a session lock", () => {
-		it("a live one answers lockless_locked at once, with its holder; the update lands once that server has released", () => {
+	describe("lockless: rule 2.3, a key with a session lock", () => {
+		it("save immediately returns lockless_locked with the holder, and the edit is stored after the release", () => {
 			simulate({}, (world) => {
 				const owner = new Hall(world);
 				const profile = owner.server.run(() => owner.driver.load(KEY)).unwrap();
@@ -24,7 +24,7 @@ export = () => {
 			});
 		});
 
-		it("one that nobody has written for ttl and skew is cleared by the flush, with a warning", () => {
+		it("a flush clears the lock once it has expired, and warns", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: { JobId: "elsewhere", Token: "t1", Turn: 1, Seq: 0, Time: 0 } });
 				const hall = new Hall(world);
@@ -42,8 +42,8 @@ export = () => {
 		});
 
 		for (const [title, isAlive] of [
-			["one that its holder cannot write stays as long as that server beats, however old it is", true],
-			["one of a server that has stopped beating is cleared once it is old enough", false],
+			["save returns lockless_locked for an expired lock whose holder still has a heartbeat", true],
+			["save succeeds once a crashed holder's lock has expired", false],
 		] as const) {
 			it(title, () => {
 				simulate({}, (world) => {
@@ -64,7 +64,7 @@ export = () => {
 			});
 		}
 
-		it("I1: the session whose stale lock a flush has cleared writes nothing over it", () => {
+		it("I1: a session whose expired lock a flush has cleared ends without overwriting that flush", () => {
 			simulate({}, (world) => {
 				const owner = new Hall(world, { handoff: false });
 				const profile = owner.server.run(() => owner.driver.load(KEY)).unwrap();
@@ -83,8 +83,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: a transaction's lock is waited for, and expires (seed: Other servers writing that key wait for it)", () => {
-		it("a flush waits until it is given back, and does not fail", () => {
+	describe("lockless: a key that a transaction has locked", () => {
+		it("save waits until the lock is released, and then succeeds", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock({ Expires: 100 }) });
 				const hall = new Hall(world);
@@ -104,7 +104,7 @@ export = () => {
 			[undefined, 10],
 			[20, 20],
 		] as const) {
-			it(`a dead transaction's expires after ${seconds} s (Expires: ${expires}), and is taken over by the flush`, () => {
+			it(`save clears an abandoned lock after ${seconds} s (Expires: ${expires})`, () => {
 				simulate({}, (world) => {
 					put(world, { Lock: foreignTxLock({ Expires: expires }) });
 					const hall = new Hall(world);
@@ -119,11 +119,11 @@ export = () => {
 			});
 		}
 
-		it("seen on a backend without store time it expires by the server's own clock, whatever its Time says", () => {
+		it("on a backend without a clock, save treats the lock as expired after waiting 10 s", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { backend: "Memory" });
 				const guild = hall.open();
-				// Taken by a transaction here whose give-back never comes.
+				// A transaction on this server takes the lock and never releases it.
 				hall.server.run(() => guild.lock("gone", USUAL)).unwrap();
 				hall.give(guild, "a").unwrap();
 				const saved = hall.start(() => guild.save());
@@ -132,7 +132,7 @@ export = () => {
 			});
 		});
 
-		it("rule 1.4: one of this server's own that nothing here owns is cleared at once", () => {
+		it("rule 1.4: save immediately clears this server's own lock if no running transaction owns it", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				put(world, { Lock: foreignTxLock({ JobId: hall.server.jobId }) });
@@ -145,7 +145,7 @@ export = () => {
 			});
 		});
 
-		it("one of a transaction that runs here is waited for like any other", () => {
+		it("save waits for the lock of a transaction that is running on the same server", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				put(world, { Lock: foreignTxLock({ JobId: hall.server.jobId }) });
@@ -162,8 +162,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: rule 6.3, a foreign Pending is a lock for flushes", () => {
-		it("an undecided one is waited for; decided, it is settled and the update is replayed on it, in one write", () => {
+	describe("lockless: rule 6.3, a key with another server's unfinished commit", () => {
+		it("save waits until the transaction commits, and then applies the edit to its result", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending() });
 				const hall = new Hall(world);
@@ -182,7 +182,7 @@ export = () => {
 			});
 		});
 
-		it("an expired one is aborted, and the update lands", () => {
+		it("save aborts a transaction that is still undecided after 60 s, and stores the edit", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending() });
 				const hall = new Hall(world);
@@ -197,7 +197,7 @@ export = () => {
 			});
 		});
 
-		it("one trade that a session left is recovered by its journal first", () => {
+		it("fetch and save recover a crashed session's trade from its journal before applying the edit", () => {
 			simulate({}, (world) => {
 				const seller = new Hall(world, { handoff: false });
 				const { driver } = seller;
@@ -227,8 +227,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: a session load meets a transaction's lock (rule 2.3)", () => {
-		it("that waits: no request is sent, and it takes the key once the lock is given back", () => {
+	describe("lockless: driver.load of a key that a transaction has locked (rule 2.3)", () => {
+		it("with waitForLock loads once the lock is released, without sending a release request", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock({ Expires: 100 }) });
 				const hall = new Hall(world);
@@ -243,7 +243,7 @@ export = () => {
 			});
 		});
 
-		it("that waits takes an expired one over", () => {
+		it("with waitForLock takes over the lock when it expires after 10 s", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock() });
 				const hall = new Hall(world);
@@ -254,7 +254,7 @@ export = () => {
 			});
 		});
 
-		it("that waits takes an expired one over by its own clock where the store has no time", () => {
+		it("with waitForLock takes over the lock after waiting 10 s on a backend without a clock", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { backend: "Memory" });
 				const guild = hall.open();
@@ -266,7 +266,7 @@ export = () => {
 			});
 		});
 
-		it("that does not wait answers at once, and speaks of a transaction; a dead one's lock does not keep it out", () => {
+		it("without waitForLock returns profile_locked and mentions the transaction, until the lock expires", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock() });
 				const hall = new Hall(world);

@@ -18,7 +18,7 @@ export = () => {
 			});
 		});
 
-		it("updates of many servers on one key all land, each once", () => {
+		it("concurrent updates of one key from four servers are each applied exactly once", () => {
 			simulate({ profile: "live", switches: { limits: false } }, (world) => {
 				const halls = [1, 2, 3, 4].map(() => new Hall(world, { flushSeconds: 5 }));
 				halls.forEach((hall, place) => {
@@ -52,7 +52,7 @@ export = () => {
 			});
 		});
 
-		it("calls of save made while a flush runs share one more, and each finds its own update stored", () => {
+		it("save calls made during a flush share one further flush, which stores the newer updates", () => {
 			inHall((hall, guild, world) => {
 				breakFlushes(world, { effect: "delay", seconds: 2 });
 				hall.give(guild, "a").unwrap();
@@ -68,7 +68,7 @@ export = () => {
 			});
 		});
 
-		it("flushes that lose their answers; each update lands once, in its source's order, none lost", () => {
+		it("updates are applied once each and in order although some flushes lose their responses", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 1000 });
 				const guild = hall.open();
@@ -85,7 +85,7 @@ export = () => {
 			});
 		});
 
-		it("onChanged tells what changed here, and what was found stored; onSaved tells a flush", () => {
+		it("onChanged fires for local edits and for fetched changes, and onSaved fires after a flush", () => {
 			inHall((hall, _, world) => {
 				put(world, { Data: { bank: 5, log: [] } });
 				const seen = new Array<string>();
@@ -104,7 +104,7 @@ export = () => {
 			});
 		});
 
-		it("an update that what is stored by now refuses is dropped with a warning; save says so; the others are stored", () => {
+		it("an update that fails the check at its flush is dropped with a warning and invalid_data, and others are stored", () => {
 			simulate({}, (world) => {
 				put(world, { Data: { bank: 10, log: [] } });
 				const hall = new Hall(world, {
@@ -126,7 +126,7 @@ export = () => {
 			});
 		});
 
-		it("the same where the flush that dropped it lost its answer", () => {
+		it("save returns invalid_data for a dropped update even if that flush's response is lost", () => {
 			simulate({}, (world) => {
 				put(world, { Data: { bank: 2, log: [] } });
 				const hall = new Hall(world, { check: (value) => (value as GuildData).bank >= 0 });
@@ -139,7 +139,7 @@ export = () => {
 			});
 		});
 
-		it("user ids and metadata of the record go on with every flush; given ones replace the ids", () => {
+		it("a flush keeps the key's user ids and metadata, unless lockless was given new user ids", () => {
 			simulate({}, (world) => {
 				const fresh: StoredRecord = { Data: { bank: 0, log: [] }, Meta: { Turn: 0, Migrations: [] } };
 				world.store(STORE).set(KEY, fresh, { userIds: [1, 2], metadata: { region: "eu" } });

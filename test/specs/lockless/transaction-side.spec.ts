@@ -16,8 +16,8 @@ import {
 } from "./guilds";
 
 export = () => {
-	describe("lockless: rule 6.5, flush, transaction lock and snapshot are one update", () => {
-		it("the snapshot is what is stored, with everything that was queued before; the lock is on it", () => {
+	describe("lockless: rule 6.5, locking a key for a transaction", () => {
+		it("flushes the queued edits, takes the lock and returns the data in a single write", () => {
 			simulate({}, (world) => {
 				put(world, { Data: { bank: 5, log: [] } });
 				const hall = new Hall(world);
@@ -37,7 +37,7 @@ export = () => {
 			});
 		});
 
-		it("what is queued meanwhile stays queued, and is not in the snapshot", () => {
+		it("leaves an edit made during that write queued, and out of the transaction's data", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("an answer that is lost is found by the next try, which writes nothing and has the same snapshot", () => {
+		it("succeeds with a single stored write if the first response is lost", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
@@ -67,7 +67,7 @@ export = () => {
 			});
 		});
 
-		it("busy is answered where it is not to wait; else the lock is waited for, and its bound ends the wait", () => {
+		it("returns busy if another transaction has the lock, immediately or after waiting until its deadline", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock({ Expires: 1000 }) });
 				const hall = new Hall(world);
@@ -84,7 +84,7 @@ export = () => {
 			});
 		});
 
-		it("a session lock, and a store that fails for all tries, are errors", () => {
+		it("returns lockless_locked under a session lock, and roblox if every attempt fails", () => {
 			simulate({}, (world) => {
 				const owner = new Hall(world);
 				const profile = owner.server.run(() => owner.driver.load(KEY)).unwrap();
@@ -100,7 +100,7 @@ export = () => {
 			});
 		});
 
-		it("rule 6.3: a foreign Pending is resolved first", () => {
+		it("rule 6.3: first aborts another server's expired transaction", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending({ Expires: 5 }) });
 				const hall = new Hall(world);
@@ -112,8 +112,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: a transaction has the profile to itself", () => {
-		it("no flush starts while it is held, and one that waits for somebody's lock gives way, without a failure", () => {
+	describe("lockless: while a transaction has reserved the profile", () => {
+		it("no flush runs, and a waiting save succeeds afterwards", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock({ Expires: 1000 }) });
 				const hall = new Hall(world);
@@ -143,7 +143,7 @@ export = () => {
 			});
 		});
 
-		it("update does not wait for it, and throws while the transaction's own function decides", () => {
+		it("update queues without waiting, but throws while the transaction's function runs", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
@@ -159,7 +159,7 @@ export = () => {
 			});
 		});
 
-		it("what it committed becomes the base, and the queue is replayed on it", () => {
+		it("queued edits are reapplied on top of the transaction's result", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
@@ -172,8 +172,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: decided transactions are named until the record is seen clean (rules 6.2, 6.3)", () => {
-		it("onClean comes once, after an answered write, and the profile is dirty until then", () => {
+	describe("lockless: clearing a decided transaction from the record (rules 6.2, 6.3)", () => {
+		it("the profile stays dirty until a flush is confirmed, and then calls onClean once", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending({ Id: "mine" }) });
 				const hall = new Hall(world, { flushSeconds: 10 });
@@ -198,7 +198,7 @@ export = () => {
 			});
 		});
 
-		it("closed without having been seen clean, onGivenUp comes; and at once where it is closed already", () => {
+		it("a closed profile calls onGivenUp immediately instead of onClean", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
@@ -216,8 +216,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: rule 6.7, while an outcome is unknown old data are not written over it", () => {
-		it("updates queue, save answers undecided, nothing is flushed; afterwards everything lands", () => {
+	describe("lockless: rule 6.7, while a transaction's outcome is unknown", () => {
+		it("save returns undecided, and edits stay queued until the outcome is known", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 5 });
 				const guild = hall.open();
@@ -241,7 +241,7 @@ export = () => {
 			});
 		});
 
-		it("close leaves the record as it is and says undecided; what is queued lands once the outcome is known", () => {
+		it("close returns undecided without writing, and queued edits are stored once the outcome is known", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();

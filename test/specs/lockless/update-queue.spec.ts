@@ -58,7 +58,7 @@ class Bench {
 		return decision;
 	}
 
-	/** What others do to the lanes with a write at `seconds`. */
+	/** Applies another writer's flush at `seconds`, which may remove old flush numbers. */
 	public othersWrite(seconds: number): void {
 		const update = { number: seconds * 1000, apply: (data: unknown) => ok(data) };
 		const request = flushing({
@@ -87,8 +87,8 @@ class Bench {
 }
 
 export = () => {
-	describe("lockless: rule 6.6, how a queue and the lanes go together", () => {
-		it("what was pushed while a flush is out is not answered by it", () => {
+	describe("lockless: rule 6.6, the queue applies each edit exactly once", () => {
+		it("if it is queued while an earlier flush is unconfirmed", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.flush(2000, { answers: false });
@@ -97,7 +97,7 @@ export = () => {
 			bench.expect(12, 0);
 		});
 
-		it("an unanswered flush that landed is found by the next one, and one that did not is carried by it", () => {
+		it("if its flush gets no response, whether or not that flush was stored", () => {
 			for (const lands of [true, false]) {
 				const bench = new Bench("w");
 				bench.add(1);
@@ -107,7 +107,7 @@ export = () => {
 			}
 		});
 
-		it("a flush that takes a transaction's lock lands again after that lock was cleared", () => {
+		it("if a flush that took a transaction's lock is repeated after that lock was cleared", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.flush(2000, { locks: true, answers: false });
@@ -119,7 +119,7 @@ export = () => {
 			bench.expect(12, 0);
 		});
 
-		it("a clock that stands still or goes back never gives a number twice", () => {
+		it("if the clock stands still or goes backwards between flushes", () => {
 			const bench = new Bench("w");
 			for (const seconds of [2000, 2000, 1990]) {
 				bench.add(1);
@@ -128,7 +128,7 @@ export = () => {
 			bench.expect(4, 0);
 		});
 
-		it("updates that a session kept out for two days are not taken for old once they land", () => {
+		it("if a session lock blocks it for two days, and its flush's response is then lost", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.setLocked(true);
@@ -140,7 +140,7 @@ export = () => {
 			bench.expect(2, 0);
 		});
 
-		it("a writer whose entry was evicted goes on above the floor, and a lost answer does not double its next update", () => {
+		it("if the record has dropped the writer's day-old flush number, and the next response is lost", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.flush(2000);
@@ -152,7 +152,7 @@ export = () => {
 			bench.expect(12, 0);
 		});
 
-		it("one that never landed takes new numbers above a floor that was raised meanwhile; old copies land nowhere", () => {
+		it("if its first flush fails and FlushFloor then rises above its number", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.flush(2000, { lands: false, answers: false });
@@ -164,7 +164,7 @@ export = () => {
 			bench.expect(2, 0);
 		});
 
-		it("only what was sent an hour ago without an answer expires; what was answered as kept out, or sent later, stays", () => {
+		it("except that it drops edits whose flush has been unconfirmed for too long, but not those blocked by a lock", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.setLocked(true);

@@ -5,14 +5,20 @@ import { atEveryWrite, COURSES } from "./mailroom";
 export = () => {
 	for (const course of COURSES) {
 		describe(course.title, () => {
-			it("the server dies right before a write", () => atEveryWrite(course, { effect: "crashBefore" }));
-			it("the server dies right after a write", () => atEveryWrite(course, { effect: "crashAfter" }));
-			it("a write fails", () => atEveryWrite(course, { effect: "failBefore" }));
-			it("the answer of a write is lost", () => atEveryWrite(course, { effect: "loseAnswer" }));
-			it("a write lands and is never answered", () => atEveryWrite(course, { effect: "hang", lands: true }));
+			it("no message is lost or duplicated if the server crashes right before any write", () =>
+				atEveryWrite(course, { effect: "crashBefore" }));
+			it("no message is lost or duplicated if the server crashes right after any write", () =>
+				atEveryWrite(course, { effect: "crashAfter" }));
+			it("no message is lost or duplicated if any one write fails", () =>
+				atEveryWrite(course, { effect: "failBefore" }));
+			it("no message is lost or duplicated if the response to any one write is lost", () =>
+				atEveryWrite(course, { effect: "loseAnswer" }));
+			it("no message is lost or duplicated if any one write is applied but its request hangs", () =>
+				atEveryWrite(course, { effect: "hang", lands: true }));
 			for (const seconds of [0.3, 6]) {
-				it(`a write lands ${seconds} s late`, () => atEveryWrite(course, { effect: "landLate", seconds }));
-				it(`a write lands again ${seconds} s later`, () =>
+				it(`no message is lost or duplicated if any one write is applied ${seconds} s late`, () =>
+					atEveryWrite(course, { effect: "landLate", seconds }));
+				it(`no message is lost or duplicated if any one write is applied again ${seconds} s later`, () =>
 					atEveryWrite(course, { effect: "duplicate", seconds }));
 			}
 		});

@@ -30,7 +30,7 @@ function idsOf(count: number, bytes: number): Array<string> {
 
 export = () => {
 	for (const isOnline of [false, true]) {
-		it(`rule 9.7: gifts that a player cannot accept do not block a payment (online: ${isOnline})`, () => {
+		it(`rule 9.7: 50 stuck messages of one name do not block a message of another name (online: ${isOnline})`, () => {
 			withPosts({}, ([here, there], world) => {
 				const profile = isOnline ? there.join().profile : undefined;
 				for (const _ of $range(1, 50)) here.write("torn").unwrap();
@@ -44,7 +44,7 @@ export = () => {
 		});
 	}
 
-	it("rule 9.7: one name has 50 messages and 16 KB, and the others share a further 25 and 6 KB", () => {
+	it("rule 9.7: an inbox holds 50 messages or 16 KB of one name, plus 25 or 6 KB of other names", () => {
 		simulate({}, (world) => {
 			same([fill(world, "a"), fill(world, "b"), fill(world, "c")].join(), "50, 25, 0", "the small messages");
 		});

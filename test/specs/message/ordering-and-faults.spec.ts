@@ -19,9 +19,9 @@ function afterCrash(body: (here: Post, world: World) => void): void {
 	});
 }
 
-// Faults that reading the code has found, each by its rule.
+// Regression specs for the order of messages and for faults.
 export = () => {
-	it("rule 9.5: messages that are sent before the server knows the store's time keep their order", () => {
+	it("rule 9.5: a new server's first messages keep their order although it does not know the DataStore's time yet", () => {
 		withPosts({}, ([here], world) => {
 			for (const text of ["a", "b", "c"]) here.start(() => here.letter.send(USER, text));
 			world.waitUntil(() => here.letters().size() === 5, 20);
@@ -30,7 +30,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.3: who gets a message every 20 s after leaving gets them all", () => {
+	it("rule 9.3: 60 messages sent 20 s apart to a player who has just left are all applied", () => {
 		withPosts({}, ([here], world) => {
 			here.release(here.join().profile).unwrap();
 			for (let sent = 0; sent < 60; sent++) {
@@ -42,7 +42,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.7: a full inbox makes room by itself where nobody has the record", () => {
+	it("rule 9.7: a send to an offline player's full inbox applies the queued messages, and then its own", () => {
 		withPosts({}, ([here], world) => {
 			const Inbox = new Array<{ Id: string; Name: string; Value: number }>();
 			for (let id = 0; id < 50; id++) Inbox.push({ Id: `1~${id}`, Name: "grant", Value: 1 });
@@ -52,7 +52,7 @@ export = () => {
 		});
 	});
 
-	it("a lock is lost right after a message was applied: nobody is told that this is lost", () => {
+	it("lock_lost reports changes as unsure, not lost, if the only unsaved change is an applied message", () => {
 		withPosts({}, ([here], world) => {
 			const store = world.store(STORE);
 			const Inbox = [{ Id: "1~1", Name: "grant", Value: 1 }];
@@ -69,7 +69,7 @@ export = () => {
 		});
 	});
 
-	it("waitSeconds: nothing is called applied that waits", () => {
+	it("send with waitSeconds returns queued, not applied, for a message whose function throws", () => {
 		withPosts({}, ([here, there], world) => {
 			const { player } = here.join();
 			expect(here.write("torn", { waitSeconds: 5 }).unwrap()).to.equal("queued");
@@ -83,7 +83,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.16: a message that the game has undone does not count again after a crash", () => {
+	it("rule 9.16: a message whose change the game has reverted is not applied again after a crash", () => {
 		withPosts({}, ([here, there], world) => {
 			world.wait(SETTLE_SECONDS);
 			const { profile } = there.join();
@@ -97,7 +97,7 @@ export = () => {
 		});
 	});
 
-	it("rule 10.3: a payment that could not be freed in time arrives in play, also on the payer's own server", () => {
+	it("rule 10.3: a committed transaction's message reaches a player on the same server after an outage of their key", () => {
 		withPosts({}, ([here], world) => {
 			world.store(STORE).set(KEY, recordOf(10));
 			const { profile } = here.join();
@@ -115,7 +115,7 @@ export = () => {
 		});
 	});
 
-	it("a player whose server has crashed and who never comes back can be sent any number of messages", () => {
+	it("a crashed server's player who never returns still receives more messages than an inbox holds", () => {
 		withPosts({}, ([here, there], world) => {
 			world.wait(SETTLE_SECONDS);
 			there.earn(there.join().profile, 5).unwrap();
@@ -130,7 +130,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.5: a message to a full inbox comes before those that are sent while the inbox is emptied", () => {
+	it("rule 9.5: a message that finds the inbox full is applied before one sent while the inbox is being emptied", () => {
 		afterCrash((here, world) => {
 			for (let sent = 0; sent < 50; sent++) here.write(".").unwrap();
 			here.start(() => here.letter.send(USER, "first"));
@@ -142,7 +142,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.5: a small message does not go past a large one that is sent again", () => {
+	it("rule 9.5: a small message does not overtake a large one that is retried because the inbox was full", () => {
 		afterCrash((here, world) => {
 			const large = string.rep("x", 3600);
 			for (let sent = 0; sent < 4; sent++) here.write(large).unwrap();
@@ -153,7 +153,7 @@ export = () => {
 		});
 	});
 
-	it("a small message finds room where a large one before it does not", () => {
+	it("a small message is queued although a larger one sent before it returns inbox_full", () => {
 		withPosts({}, ([here, there], world) => {
 			world.wait(SETTLE_SECONDS);
 			there.join();
@@ -170,7 +170,7 @@ export = () => {
 		});
 	});
 
-	it("data that a message has changed, and that the game has changed back, do not come back with a later save", () => {
+	it("an autosave stores the newest data after the game has reverted a message's change", () => {
 		withPosts({}, ([here], world) => {
 			const [profile, friend] = [here.join().profile, here.join(8).profile];
 			world.wait(SETTLE_SECONDS);
@@ -190,7 +190,7 @@ export = () => {
 		});
 	});
 
-	it("a full inbox takes no lock from a server that lives", () => {
+	it("a send to a full inbox returns inbox_full and does not take a running server's lock", () => {
 		withPosts({}, ([here, there], world) => {
 			world.wait(SETTLE_SECONDS);
 			const { profile } = there.join();
@@ -240,7 +240,7 @@ export = () => {
 		});
 	});
 
-	it("a payment to somebody who is erased before it counts makes no record", () => {
+	it("a transaction's message does not recreate a recipient who is erased before the commit", () => {
 		withPosts({}, ([here, there], world) => {
 			world.wait(SETTLE_SECONDS);
 			const { profile } = here.join();
@@ -261,7 +261,7 @@ export = () => {
 		});
 	});
 
-	it("a message that comes while an update's function runs is not wiped by that update", () => {
+	it("a message sent while an update's function runs is not overwritten by that update", () => {
 		simulate({}, (world) => {
 			const solo = new Game<Coins & { n?: number }>(world, { driver: { backend: "Memory" } });
 			const grant = solo.run(() =>
@@ -284,7 +284,7 @@ export = () => {
 		["a", 70],
 		["a".rep(3500), 12],
 	] as const) {
-		it(`rule 9.7: somebody in play gets ${times} messages of ${text.size()} bytes, one a second`, () => {
+		it(`rule 9.7: an online player receives all of ${times} messages of ${text.size()} bytes, sent one a second`, () => {
 			withPosts({}, ([here, there], world) => {
 				world.wait(SETTLE_SECONDS);
 				const { profile } = there.join();
@@ -298,7 +298,7 @@ export = () => {
 		});
 	}
 
-	it("rule 9.14: a version that is put back has the messages that waited beside it, once [long]", () => {
+	it("rule 9.14: restoreAt applies the messages that were queued in the restored version exactly once [long]", () => {
 		withPosts({}, ([here, there], world) => {
 			const { player } = there.join();
 			// The store keeps the last version of every hour.
@@ -321,7 +321,7 @@ export = () => {
 		});
 	});
 
-	it("rule 10.2: a payment whose outcome is long unknown arrives by itself", () => {
+	it("rule 10.2: an undecided transaction's message reaches an offline player once the outage ends", () => {
 		withPosts({}, ([here], world) => {
 			const { profile } = here.join();
 			world.store(STORE).set("Player_8", recordOf(5));

@@ -25,8 +25,8 @@ function withLarge(bytes: number, body: (here: Post, there: Post) => void): void
 }
 
 export = () => {
-	describe("the repeated read after a hint", () => {
-		it("goes on for a later hint", () => {
+	describe("a holder that is notified of a message or erasure, but cannot read the record at once,", () => {
+		it("keeps retrying if a second message arrives, and applies both", () => {
 			withPosts({}, ([here, there], world) => {
 				there.join();
 				failReads(there, 18);
@@ -37,7 +37,7 @@ export = () => {
 			});
 		});
 
-		it("goes on for an erasure after a gift", () => {
+		it("keeps retrying if an erasure follows a message, and ends the session", () => {
 			withPosts({}, ([here, there], world) => {
 				const { profile } = there.join();
 				failReads(there, 18);
@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("applies a gift once beside a save, a commit or a rejoin", () => {
+		it("applies the message exactly once despite a concurrent save, transaction, rejoin or handoff", () => {
 			for (const step of ["save", "commit", "rejoin", "move"]) {
 				for (const after of [0.5, 1.5, 3, 3.5, 4]) {
 					withPosts({ profile: "live", seed: after * 2 }, ([here, there], world) => {
@@ -81,7 +81,7 @@ export = () => {
 			}
 		});
 
-		it("ends with the release, and does not hold up a shutdown", () => {
+		it("stops retrying at the release, and does not delay a shutdown", () => {
 			for (const closes of [false, true]) {
 				withPosts({}, ([here, there], world) => {
 					const { profile } = there.join();
@@ -100,7 +100,7 @@ export = () => {
 			}
 		});
 
-		it("outlives the script that erased", () => {
+		it("keeps retrying after the script that called erase is destroyed", () => {
 			withPosts({ connect: (server) => ({ task: ownedTasks(server.task) }) }, ([here], world) => {
 				const { profile } = here.join();
 				here.driver.onSaved.connect(() => failReads(here, 6));
@@ -111,7 +111,7 @@ export = () => {
 			});
 		});
 
-		it("adds few requests to many hints in an outage", () => {
+		it("makes at most 60 reads for 40 messages during an outage", () => {
 			withPosts({}, ([here, there], world) => {
 				there.join();
 				const fault = failReads(there);
@@ -124,7 +124,7 @@ export = () => {
 			});
 		});
 
-		it("does not depend on retryAttempts", () => {
+		it("retries even if retryAttempts is 1", () => {
 			simulate({}, (world) => {
 				const [here, there] = [new Post(world), new Post(world, { driver: { retryAttempts: 1 } })];
 				there.join();
@@ -136,7 +136,7 @@ export = () => {
 			});
 		});
 
-		it("does not let an old answer hide a gift that waits for a commit", () => {
+		it("does not let a slow, outdated read hide a second message that arrived during a transaction", () => {
 			withPosts({}, ([here, there], world) => {
 				const { profile } = there.join();
 				const other = there.join(8).profile;
@@ -155,7 +155,7 @@ export = () => {
 			});
 		});
 
-		it("brings a gift after peeks have used up a large record's share", () => {
+		it("applies the message after peeks have used up a 1 MB record's read quota", () => {
 			withLarge(1_000_000, (here, there) => {
 				for (let peeks = 0; peeks < 6; peeks++) there.start(() => there.driver.peek(KEY));
 				here.send(1).unwrap();
@@ -163,7 +163,7 @@ export = () => {
 			});
 		});
 
-		it("leaves a peek its share after a long outage", () => {
+		it("leaves enough of a 1 MB record's read quota for a peek after a long outage", () => {
 			withLarge(1_000_000, (here, there) => {
 				failReads(there, 150);
 				here.send(1).unwrap();
@@ -175,7 +175,7 @@ export = () => {
 		});
 
 		for (const bytes of [500_000, 1_000_000, 2_000_000]) {
-			it(`leaves a peek its share of ${bytes} bytes after failed reads`, () => {
+			it(`leaves enough read quota for a peek of a record of ${bytes} bytes`, () => {
 				withLarge(bytes, (here, there) => {
 					failReads(there, 6);
 					here.send(1).unwrap();
@@ -183,7 +183,7 @@ export = () => {
 					const since = here.world.now();
 					const peeked = there.run(() => there.driver.peek(KEY));
 					const seconds = here.world.now() - since;
-					// At 2 MB the hint's own read takes all of the burst.
+					// At 2 MB the read for the message uses the whole burst allowance.
 					must(
 						peeked.success && seconds < (bytes > 1_000_000 ? 20 : 3),
 						`success: ${peeked.success} after ${seconds} s`,
@@ -191,7 +191,7 @@ export = () => {
 				});
 			});
 
-			it(`brings the next gift to ${bytes} bytes after failed reads`, () => {
+			it(`applies a later message within 5 s to a record of ${bytes} bytes`, () => {
 				withLarge(bytes, (here, there) => {
 					failReads(there, 6);
 					here.send(1).unwrap();

@@ -3,8 +3,8 @@ import { KEY, recordOf, STORE } from "../game";
 import { withPosts } from "./post";
 
 export = () => {
-	describe("a message reaches a player wherever the player is", () => {
-		it("offline: one update, applied at once", () => {
+	describe("message.send", () => {
+		it("to an offline player returns applied, and takes one write", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				const since = world.now();
@@ -16,7 +16,7 @@ export = () => {
 			});
 		});
 
-		it("never seen: the record is made from the defaults, with the user's id", () => {
+		it("to a player who has never joined creates the record from the defaults, with the user id", () => {
 			withPosts({}, ([here], world) => {
 				expect(here.send(3).unwrap()).to.equal("applied");
 				expect(here.coins()).to.equal(3);
@@ -25,7 +25,7 @@ export = () => {
 			});
 		});
 
-		it("here: the profile has it at once, and its next save stores it", () => {
+		it("to a player on this server changes the profile immediately, and the next save stores the change", () => {
 			withPosts({}, ([here]) => {
 				const { profile } = here.join();
 				expect(here.send(3).unwrap()).to.equal("queued");
@@ -37,7 +37,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.15: on another server: within three seconds, without a kick, stored by the next save", () => {
+		it("rule 9.15: to a player on another server is applied within 3 s, without a kick", () => {
 			withPosts({}, ([here, there], world) => {
 				const { profile } = there.join();
 				there.set(profile, 10).unwrap();
@@ -51,7 +51,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.15: arrives in play although the holder's next reads fail", () => {
+		it("rule 9.15: to a player on another server is applied although that server's next three reads fail", () => {
 			withPosts({}, ([here, there], world) => {
 				const { profile } = there.join();
 				there.fault({ key: KEY, op: "GetAsync", count: 3, effect: "failBefore" });
@@ -61,7 +61,7 @@ export = () => {
 			});
 		});
 
-		it("waitSeconds: the server that has the player stores it, and the sender hears of that", () => {
+		it("with waitSeconds returns applied once the player's server has saved the change", () => {
 			withPosts({}, ([here, there]) => {
 				there.join();
 				expect(here.send(3, { waitSeconds: 5 }).unwrap()).to.equal("applied");
@@ -69,7 +69,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.6: the same id counts once, from any server, also after it was applied", () => {
+		it("rule 9.6: with the same id is applied only once, from any server and at any time", () => {
 			withPosts({}, ([here, there]) => {
 				here.send(3, { id: "sorry" }).unwrap();
 				there.send(3, { id: "sorry" }).unwrap();
@@ -83,7 +83,7 @@ export = () => {
 			});
 		});
 
-		it("bad input is refused before anything is written", () => {
+		it("returns invalid_data or invalid_key for bad input, and writes nothing", () => {
 			withPosts({}, ([here]) => {
 				expect(failureOf(here.run(() => here.grant.send(7, (() => 1) as never))).type).to.equal("invalid_data");
 				expect(failureOf(here.send(1, undefined, "")).type).to.equal("invalid_key");
@@ -91,7 +91,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.14: restoreAt puts older data back, and messages that still waited count on top [long]", () => {
+		it("rule 9.14: a message that is still queued is applied on top of the data that restoreAt restores [long]", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(5));
 				const time = world.cloudTime();

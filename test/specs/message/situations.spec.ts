@@ -10,8 +10,8 @@ const OTHER = 8;
 
 // What a message may meet on its way.
 export = () => {
-	describe("a message meets", () => {
-		it("rule 9.8: a trade: it counts after the trade, and the trade counts", () => {
+	describe("a message", () => {
+		it("rule 9.8: that arrives during a trade is applied after it, and both changes are saved", () => {
 			withPosts({}, ([here, there], world) => {
 				const [a, b] = [here.join().profile, here.join(OTHER).profile];
 				here.fault({
@@ -34,7 +34,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.15: a player who changes servers: it is there on the next one, once", () => {
+		it("rule 9.15: sent during a handoff is applied exactly once, in order", () => {
 			simulate({}, (world) => {
 				const posts = [new Post(world), new Post(world), new Post(world)];
 				const [sender, from, to] = posts;
@@ -53,7 +53,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.13: a server of the last version, which does not know it: it waits for the next load on a new one", () => {
+		it("rule 9.13: that the player's server does not define stays queued until a server that does loads the player", () => {
 			withPosts({}, ([here], world) => {
 				const old = new Game<Mail>(world).attach();
 				const { profile } = old.join();
@@ -65,7 +65,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.3: a record with newer migrations: it waits for a server that knows them", () => {
+		it("rule 9.3: stays queued if the record's migrations differ from the sender's, until a matching server applies it", () => {
 			withPosts({}, ([here], world) => {
 				const Meta = { Turn: 1, Migrations: ["newer"] };
 				world.store(STORE).set(KEY, recordOf(5, { Meta }));
@@ -82,7 +82,7 @@ export = () => {
 			});
 		});
 
-		it("a lockless record: it counts beside the updates of all servers", () => {
+		it("to a lockless key is applied along with all servers' edits, and waits while a transaction has the key locked", () => {
 			withPosts({}, ([here, there], world) => {
 				const [mine, its] = [here, there].map((post) => post.run(() => post.driver.lockless("Guild")).unwrap());
 				here.run(() => mine.update((data) => ({ ...data, coins: data.coins + 1 }))).unwrap();
@@ -112,7 +112,7 @@ export = () => {
 		});
 
 		for (const service of ["Messaging", "MemoryStore"] as const) {
-			it(`rule 9.15: an outage of ${service}: it comes at once, or with the next write of the lock`, () => {
+			it(`rule 9.15: reaches an online player within eight minutes during an outage of ${service}`, () => {
 				withPosts({}, ([here, there], world) => {
 					world.wait(SETTLE_SECONDS);
 					const { profile } = there.join();
@@ -125,7 +125,7 @@ export = () => {
 			});
 		}
 
-		it("a server that closes: what was sent lands, and nothing more is sent", () => {
+		it("sent during a shutdown is delivered if the drivers are still open, and fails afterwards", () => {
 			withPosts({}, ([here, there]) => {
 				const { profile } = here.join();
 				const answers = ["a", "b"].map((text) => here.start(() => here.letter.send(OTHER, text)));
@@ -146,7 +146,7 @@ export = () => {
 			});
 		});
 
-		it("rule 9.13: a function that throws: it waits with one warning, later ones go past it, also in play", () => {
+		it("rule 9.13: whose function throws stays queued with one warning, and later messages are still applied", () => {
 			withPosts({}, ([here, there], world) => {
 				expect(here.write("torn").unwrap()).to.equal("queued");
 				expect(here.write("a").unwrap()).to.equal("applied");
@@ -160,7 +160,7 @@ export = () => {
 			});
 		});
 
-		it("each store warns of its own message that waits", () => {
+		it("whose function throws causes a separate warning for each store", () => {
 			withPosts({}, ([here], world) => {
 				const other = new Post(world, { on: here.server, driver: { name: "Other" } });
 				for (const post of [here, other]) post.write("torn").unwrap();
@@ -168,7 +168,7 @@ export = () => {
 			});
 		});
 
-		it("a teleport that fails: the profile is taken back, and has it", () => {
+		it("sent after releaseForTeleport is applied by reacquire", () => {
 			withPosts({}, ([here, there]) => {
 				const { profile, player } = here.join();
 				here.run(() => here.driver.releaseForTeleport(player)).unwrap();
@@ -181,7 +181,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.3: a released profile is not taken back over a gift that was applied since", () => {
+	it("rule 9.3: reacquire fails instead of overwriting a message that was applied after the release", () => {
 		withPosts({}, ([here, there], world) => {
 			const { profile, player } = here.join();
 			here.set(profile, 5).unwrap();
@@ -193,7 +193,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.4: messages do not keep the lock of a dead server alive", () => {
+	it("rule 9.4: messages to a record do not keep a crashed server's lock from expiring", () => {
 		withPosts({}, ([here], world) => {
 			const old = new Post(world, { driver: { handoff: false } });
 			old.join();
@@ -206,7 +206,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.5: a send that was given up does not land behind the next one", () => {
+	it("rule 9.5: a send that returned unknown_outcome is not applied if its write arrives after a later message", () => {
 		withPosts({}, ([here, there], world) => {
 			const { profile } = there.join();
 			const late = here.fault({ key: KEY, durableOnly: true, count: 1, effect: "landLate", seconds: 110 });
@@ -221,7 +221,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.10: a message that comes while a save is under way is taken out by the next one", () => {
+	it("rule 9.10: a message that arrives during a save is applied once, and removed from the inbox by the next save", () => {
 		withPosts({}, ([here, there], world) => {
 			const { profile } = there.join();
 			there.set(profile, 5).unwrap();
@@ -236,7 +236,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.7: an inbox takes 16 KB", () => {
+	it("rule 9.7: send returns inbox_full for a message that would take the inbox beyond 16 KB", () => {
 		withPosts({}, ([here, there]) => {
 			there.join();
 			const text = string.rep("a", 3900);
@@ -248,7 +248,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.11: a message that was not saved yet counts, however a transaction ends", () => {
+	it("rule 9.11: an applied but unsaved message survives a crash, whether a later transaction commits or aborts", () => {
 		for (const outage of [0, 100]) {
 			withPosts({}, ([here], world) => {
 				const [a, b] = [here.join().profile, here.join(OTHER).profile];
@@ -268,8 +268,8 @@ export = () => {
 		}
 	});
 
-	describe("a transaction sends", () => {
-		it("to its own participant, and twice to the same player", () => {
+	describe("ctx.send", () => {
+		it("delivers to the transaction's own participant, and several messages to one player in order", () => {
 			withPosts({}, ([here]) => {
 				const { profile } = here.join();
 				const paid = here.run(() =>
@@ -285,7 +285,7 @@ export = () => {
 			});
 		});
 
-		it("rule 10.1: to a full inbox: it is aborted, and nobody gets anything", () => {
+		it("rule 10.1: to a full inbox aborts the transaction, and none of its messages is delivered", () => {
 			withPosts({}, ([here, there]) => {
 				const { profile } = here.join();
 				there.join(OTHER);
@@ -305,7 +305,7 @@ export = () => {
 			});
 		});
 
-		it("rule 10.2: and its decision is not answered: the message goes the way of the data", () => {
+		it("rule 10.2: in an undecided transaction delivers only if that transaction ends up committed", () => {
 			for (const effect of ["failBefore", "loseAnswer"] as const) {
 				withPosts({}, ([here, there], world) => {
 					const { profile } = here.join();

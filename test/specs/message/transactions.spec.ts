@@ -24,8 +24,8 @@ function pay(here: Post, coins: number, id?: string) {
 }
 
 export = () => {
-	describe("a transaction pays somebody who is not here", () => {
-		it("offline: both change in the same commit, and nothing is left behind", () => {
+	describe("a transaction that pays another player with ctx.send", () => {
+		it("changes both the payer and an offline recipient, and leaves no marker behind", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				const { profile } = here.join();
@@ -39,7 +39,7 @@ export = () => {
 			});
 		});
 
-		it("on another server: the payment arrives in play", () => {
+		it("reaches a recipient on another server within 3 s", () => {
 			withPosts({}, ([here, there], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				here.join();
@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("rule 10.1: cancelled or aborted: nobody gets anything", () => {
+		it("rule 10.1: changes neither player if it is cancelled or aborted", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				const { profile } = here.join();
@@ -63,7 +63,7 @@ export = () => {
 			});
 		});
 
-		it("rule 10.5: an id: asked twice, done once", () => {
+		it("rule 10.5: pays only once if it is repeated with the same id, even on another server", () => {
 			withPosts({}, ([here, there], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				const { profile } = here.join();
@@ -77,7 +77,7 @@ export = () => {
 			});
 		});
 
-		it("rules 10.2, 10.3: its server crashes after the commit: whoever meets the message finishes it", () => {
+		it("rules 10.2, 10.3: is completed by the recipient's load if its server crashes after the commit", () => {
 			withPosts({}, ([here, there], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				here.join();
@@ -98,7 +98,7 @@ export = () => {
 			});
 		});
 
-		it("a load frees such a message from its transaction, also if it cannot apply it", () => {
+		it("has its message marked as committed by a load after a crash, even on a server that cannot apply it", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				here.join();
@@ -114,7 +114,7 @@ export = () => {
 			});
 		});
 
-		it("thirty messages that wait in one record for their transactions share its reads", () => {
+		it("30 messages of undecided transactions in one inbox cause at most ten reads of that record in 40 s", () => {
 			withPosts({}, ([here], world) => {
 				const Inbox = new Array<number>(30, 0).map((_, n) => ({
 					Id: `1~${n}`,
