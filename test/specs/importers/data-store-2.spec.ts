@@ -43,8 +43,8 @@ function playMoving(
 }
 
 export = () => {
-	describe("moving over from DataStore2", () => {
-		it("the scope of Roblox's migration module is read, and an unknown option is named", () => {
+	describe("fromDataStore2", () => {
+		it("reads from the scope given in its options, and warns about an unknown option", () => {
 			const options = { scope: "moved", scop: "moved" };
 			const importLegacy = fromDataStore2(OLD, (value) => value as Coins, options);
 			playMoving(
@@ -61,7 +61,7 @@ export = () => {
 			thrownBy(() => fromDataStore2(OLD, () => 1, { scope: "" }), 'option "scope"');
 		});
 
-		it("the newest ordered backup comes over at the first join, and never again", () => {
+		it("imports the newest ordered backup at the first join, and never again", () => {
 			playMoving([5, 7, 30], (lobby, world) => {
 				const { player, profile } = lobby.join();
 				same(profile.data.coins, 30, "the coins at first");
@@ -72,7 +72,7 @@ export = () => {
 			});
 		});
 
-		it("so does what the standard method has saved; of both, the newer one", () => {
+		it("imports data saved by the Standard method, or the newer value if there are also ordered backups", () => {
 			playMoving([], (lobby, world) => {
 				leaveStandard(world, 20);
 				same(lobby.join().profile.data.coins, 20, "with the standard method alone");
@@ -90,11 +90,11 @@ export = () => {
 			});
 		});
 
-		it("a player who is new begins with the defaults", () => {
+		it("gives a player without old data the defaults", () => {
 			playMoving([], (lobby) => same(lobby.join().profile.data.coins, 0, "the coins"));
 		});
 
-		it("works in the store and under the keys of the standard method, too", () => {
+		it("works if the driver uses the same DataStore and keys as the Standard method", () => {
 			const inPlace = { ...driver, name: OLD, key: ({ UserId }: { readonly UserId: number }) => `${UserId}` };
 			playMoving(
 				[],
@@ -106,7 +106,7 @@ export = () => {
 			);
 		});
 
-		it("while the old data cannot be read, nobody plays without them, and nothing is written", () => {
+		it("fails the load, kicks the player and creates no record while the old data cannot be read", () => {
 			for (const effect of ["failBefore", "hang"] as ReadonlyArray<FaultEffect>) {
 				playMoving([30], (lobby, world) => {
 					const outage = world.faults.add({ service: "DataStore", store: `${OLD}/7`, effect });
@@ -120,7 +120,7 @@ export = () => {
 			}
 		});
 
-		it("they come over once, however the write of the record ends", () => {
+		it("imports the old data even if the first write fails, conflicts, arrives late or loses its response", () => {
 			for (const effect of ["loseAnswer", "landLate", "failBefore", "conflict", "loseCommit"] as const) {
 				playMoving([30], (lobby) => {
 					lobby.fault({ op: "UpdateAsync", key: KEY, durableOnly: true, count: 1, effect });
@@ -130,7 +130,7 @@ export = () => {
 			}
 		});
 
-		it("`convert` may change the value that it gets, also if the write of the record runs again", () => {
+		it("lets `convert` mutate its argument, even if the write is retried", () => {
 			const importLegacy = fromDataStore2(OLD, (value) => {
 				(value as { coins: number }).coins += 5;
 				return value as Coins;
@@ -147,7 +147,7 @@ export = () => {
 			}
 		});
 
-		it("a load that is given up leaves a record with the old data, or none", () => {
+		it("stores the old data, not the defaults, if the player leaves during a failing load", () => {
 			playMoving([30], (lobby, world) => {
 				const fault = lobby.fault({
 					op: "UpdateAsync",
@@ -164,7 +164,7 @@ export = () => {
 			});
 		});
 
-		it("a gift to somebody who has not come back yet adds to the old data", () => {
+		it("applies a message to the old data of a player who has not been imported yet", () => {
 			playMoving(
 				[30],
 				(lobby, world) => {
@@ -184,7 +184,7 @@ export = () => {
 			);
 		});
 
-		it("they come over even if somebody outside the game has sent a gift before", () => {
+		it("still imports the old data if a message from outside the game has already created the key", () => {
 			playMoving(
 				[30],
 				(lobby, world) => {
@@ -195,7 +195,7 @@ export = () => {
 			);
 		});
 
-		it("at a time when there were only messages, nothing was stored", () => {
+		it("peek with at and restoreAt find no data for a time when the key held only messages", () => {
 			for (const importLegacy of [driver.importLegacy, undefined]) {
 				playMoving(
 					[30],
@@ -216,7 +216,7 @@ export = () => {
 			}
 		});
 
-		it("`peek` shows them before the first join, and a lockless profile begins with them", () => {
+		it("gives `peek` and a lockless profile the old data before the first join", () => {
 			playMoving([30], (lobby) => {
 				same(lobby.run(() => lobby.driver.peek(7)).unwrap()?.coins, 30, "what peek shows");
 				same(lobby.record(), undefined, "the record after a look");
@@ -227,7 +227,7 @@ export = () => {
 			});
 		});
 
-		it("finds the user by a key of the game's own, whoever loads it", () => {
+		it("finds the user id in a custom key passed to load, and imports nothing for other keys", () => {
 			const key = ({ UserId }: { readonly UserId: number }) => `slot${UserId}_1`;
 			const twice = ({ UserId }: { readonly UserId: number }) => `${UserId}/Player_${UserId}`;
 			playMoving([30], (lobby) => same(lobby.load("slot7_1").data.coins, 30, "the coins"), { driver: { key } });
@@ -243,7 +243,7 @@ export = () => {
 			});
 		});
 
-		it("a player whose old data were erased begins anew", () => {
+		it("gives a player the defaults if their old DataStore was deleted", () => {
 			playMoving([30], (lobby, world) => {
 				const message = "DataStoreService: DatastoreDeleted: The data store was deleted. API: GetAsync";
 				world.faults.add({ service: "DataStore", store: `${OLD}/7`, effect: "failBefore", message });
@@ -251,7 +251,7 @@ export = () => {
 			});
 		});
 
-		it("data that `convert` refuses keep the player out, and stay as they are", () => {
+		it("fails the load with invalid_record and creates no record if `convert` returns nil", () => {
 			playMoving(
 				[30],
 				(lobby) => {

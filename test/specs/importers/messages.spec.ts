@@ -29,8 +29,8 @@ const importLegacy = fromProfileStore<Coins>((data, messages) => {
 export = () => {
 	for (const { name, open } of oldGames()) {
 		if (name !== "ProfileStore") continue;
-		describe("messages that ProfileStore keeps in the record", () => {
-			it("are handed to the conversion with the data", () => {
+		describe("fromProfileStore and the original ProfileStore's servers", () => {
+			it("convert receives the record's queued messages along with its data", () => {
 				simulate({ seed: 4 }, (world) => {
 					const old = open(world);
 					const arrival = old.join(7);
@@ -44,7 +44,7 @@ export = () => {
 				});
 			});
 
-			it("also those for a player who never played, who then has no data", () => {
+			it("convert receives the queued messages of a player who has never played and has no data", () => {
 				simulate({ seed: 4 }, (world) => {
 					const old = open(world);
 					send(old.server, 20);
@@ -54,7 +54,7 @@ export = () => {
 				});
 			});
 
-			it("one that comes after the move harms nothing: the record stays Baton's, and closed to the old game", () => {
+			it("a MessageAsync after the import changes no data, and ProfileStore still cannot load the record", () => {
 				simulate({ seed: 4 }, (world) => {
 					const old = open(world);
 					const lobby = new Game(world, { driver: { importLegacy } }).attach();
@@ -69,7 +69,7 @@ export = () => {
 				});
 			});
 
-			it("nor does the old game's Steal take it", () => {
+			it("StartSessionAsync with Steal cannot take an imported record", () => {
 				simulate({ seed: 4 }, (world) => {
 					const old = open(world);
 					const lobby = new Game(world, { driver: { importLegacy } }).attach();

@@ -51,7 +51,7 @@ export = () => {
 		expect(other.warned("[numbers_replaced]")).to.equal(0);
 	}
 
-	it("a profile of ProfileStore with numbers that are not finite moves over", () => {
+	it("a ProfileStore profile that contains NaN or infinity can be imported", () => {
 		simulate({}, (world) => {
 			const old = { Data: BROKEN, MetaData: { SessionLoadCount: 1 }, GlobalUpdates: [0, []], UserIds: [7] };
 			world.store(STORE).set(KEY, old);
@@ -65,7 +65,7 @@ export = () => {
 		});
 	});
 
-	it("a document of Lapis does, too", () => {
+	it("a Lapis document that contains NaN or infinity can be imported", () => {
 		simulate({}, (world) => {
 			world.store(STORE).set(KEY, { migrationVersion: 0, lastCompatibleVersion: 0, data: BROKEN });
 			const lobby = server(
@@ -76,7 +76,7 @@ export = () => {
 		});
 	});
 
-	it("each number is told, and what can be kept is", () => {
+	it("an import replaces NaN and infinity with finite numbers, and lists each in one numbers_replaced warning", () => {
 		simulate({}, (world) => {
 			world.store(STORE).set(KEY, BROKEN);
 			expectMended(
@@ -86,14 +86,14 @@ export = () => {
 		});
 	});
 
-	it("a record of Baton into which somebody has written such numbers is mended alike", () => {
+	it("a load replaces NaN and infinity in a Baton record, and warns", () => {
 		simulate({}, (world) => {
 			world.store(STORE).set(KEY, recordWith(BROKEN));
 			expectMended(world, server(world));
 		});
 	});
 
-	it("a lockless key is mended by its next flush, with one warning", () => {
+	it("a flush replaces NaN and infinity in a lockless record, and warns once", () => {
 		simulate({}, (world) => {
 			world.store(STORE).set(KEY, recordWith(BROKEN));
 			const lobby = server(world);
@@ -107,7 +107,7 @@ export = () => {
 		});
 	});
 
-	it("one that importLegacy or a migration makes of finite numbers is refused, and the record stays as it is", () => {
+	it("a load fails if importLegacy or a migration itself introduces NaN or infinity", () => {
 		simulate({}, (world) => {
 			const wrong = (data: unknown) => ({ ...BROKEN, name: (data as Stats).name });
 			const migrations = [{ name: "wrong", migrate: wrong }];
@@ -120,7 +120,7 @@ export = () => {
 		});
 	});
 
-	it("an update with such numbers is refused, and so is a record with another fault beside them", () => {
+	it("an update with NaN is rejected, and so is a stored record with NaN that also fails the check", () => {
 		simulate({}, (world) => {
 			const lobby = server(world);
 			const { profile } = lobby.join();

@@ -15,8 +15,8 @@ const FORMATS = {
 // Old servers still run, and somebody outside the game sends messages.
 export = () => {
 	for (const { name, open } of oldGames()) {
-		describe(`a message from outside while a game moves over from ${name}`, () => {
-			it("waits for a user who has never played, also if an old server meets it first", () => {
+		describe(`a message from the admin CLI while servers on ${name} are still running`, () => {
+			it("to a new player is applied once by Baton, even if the player first tries an old server", () => {
 				simulate({ seed: 5 }, (world) => {
 					const old = open(world);
 					const office = new Office(world);
@@ -32,7 +32,7 @@ export = () => {
 				});
 			});
 
-			it("is refused for a player whose data have not moved yet, and changes nothing", () => {
+			it("to a player who has not been imported yet fails with invalid_record, and changes nothing", () => {
 				simulate({ seed: 5 }, (world) => {
 					const old = open(world);
 					sessionOf(old.join(USER)).earn(5);

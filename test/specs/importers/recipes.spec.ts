@@ -48,20 +48,20 @@ const SESSION = [1, "job", "id"];
 
 export = () => {
 	// The recipes respect their live locks. Each library's own figure is in its source.
-	describe("a lock of the old library", () => {
-		it("ProfileStore's holds for 630 s after the last write", () => {
+	describe("importing a record that the old library has locked", () => {
+		it("is blocked by ProfileStore's lock for 630 s after the last write", () => {
 			expect(outcomeAt(630, profile(SESSION), profileStore)).to.equal("legacy");
 			expect(outcomeAt(631, profile(SESSION), profileStore)).to.equal("wrote");
 			expect(outcomeAt(0, profile(), profileStore)).to.equal("wrote");
 		});
 
-		it("Lapis's holds for 30 minutes after the last write", () => {
+		it("is blocked by Lapis's lock for 30 minutes after the last write", () => {
 			expect(outcomeAt(1800, document("lock"), lapis)).to.equal("legacy");
 			expect(outcomeAt(1801, document("lock"), lapis)).to.equal("wrote");
 			expect(outcomeAt(0, document(), lapis)).to.equal("wrote");
 		});
 
-		it("the game's own figure counts in its place, and must be one", () => {
+		it("is blocked for deadAfterSeconds if that option is set, which must be a positive number", () => {
 			const soon = fromProfileStore((data) => data, { deadAfterSeconds: 500 });
 			expect(outcomeAt(500, profile(SESSION), soon)).to.equal("legacy");
 			expect(outcomeAt(501, profile(SESSION), soon)).to.equal("wrote");
@@ -79,7 +79,7 @@ export = () => {
 			}
 		});
 
-		it("rule 2.2: without the store's time it is never taken by age, and the time is asked for where there is one", () => {
+		it("rule 2.2: is blocked, however old the lock, while the DataStore's time is unknown", () => {
 			for (const [hasStoreTime, asks] of [
 				[true, true],
 				[false, false],
@@ -95,12 +95,12 @@ export = () => {
 			expect(outcomeAt(undefined, profile(SESSION), profileStore)).to.equal("legacy");
 		});
 
-		it("counts for nothing in Studio's own data, whose servers are stopped by hand", () => {
+		it("ignores the lock in Studio's own data", () => {
 			const request = acquisition({ importLegacy: profileStore, claim: claim({ anyLock: true }) });
 			expect(acquire(profile(SESSION), 1000, request).write).to.be.ok();
 		});
 
-		it("a lockless write passes it as a load does: only once its holder counts as dead", () => {
+		it("by a lockless flush is also blocked until the lock expires", () => {
 			const updates = [add(1, 1)];
 			const flush = flushing({ importLegacy: profileStore, updates });
 			expect(keepOf(profile(SESSION), flush, 900)).to.equal("legacy");
@@ -110,11 +110,11 @@ export = () => {
 	});
 
 	// Rules 1.1 and 1.3: an acquire that was given back writes nothing when it lands later.
-	describe("giving back an acquire that was not answered", () => {
+	describe("undoing an unconfirmed load of a legacy record", () => {
 		const give = (value: unknown, importLegacy: ImportLegacy<unknown>) =>
 			giveBack(value, { token: "t2", fresh: { defaults: { n: 0 }, migrations: [], importLegacy } }).write;
 
-		it("moves a free record over, already given back, as the acquire would when it lands later", () => {
+		it("imports an unlocked record as already released, so that the load's late write cannot lock it", () => {
 			const given = give(profile(), profileStore);
 			expect(textOf(given!.Data)).to.equal(textOf({ n: 1 }));
 			expect(given!.Lock).to.equal(undefined);
@@ -124,14 +124,14 @@ export = () => {
 			expect(give(5, (value) => ({ n: value }))!.Meta.ReleasedToken).to.equal("t2");
 		});
 
-		it("leaves one that the old library has open, or that cannot be read", () => {
+		it("writes nothing if the old library has the record locked, or the importer cannot read it", () => {
 			expect(give(profile(SESSION), profileStore)).to.equal(undefined);
 			expect(give(document(), profileStore)).to.equal(undefined);
 		});
 	});
 
-	describe("what a recipe reads", () => {
-		it("only its own library's records; anything else is left alone", () => {
+	describe("fromProfileStore and fromLapis", () => {
+		it("reject any value that is not a record of their own library", () => {
 			for (const value of [
 				5,
 				{},
@@ -148,7 +148,7 @@ export = () => {
 			}
 		});
 
-		it("the conversion decides what the data are, and may refuse", () => {
+		it("store what convert returns, and reject the record if it returns nil", () => {
 			expect(
 				outcomeAt(
 					0,
@@ -170,7 +170,7 @@ export = () => {
 			expect(textOf(made.Data)).to.equal(textOf({ n: 1, version: 2 }));
 		});
 
-		it("ProfileService's messages have their data last, as ProfileStore reads them", () => {
+		it("fromProfileStore passes convert the data of both ProfileStore's messages and ProfileService's global updates", () => {
 			let heard: unknown;
 			const value = profile() as { GlobalUpdates: unknown };
 			const updates = [
@@ -188,13 +188,13 @@ export = () => {
 		});
 	});
 
-	describe("what keeps the old library out", () => {
+	describe("the fields that lock the old library out of an imported record", () => {
 		const formats: ReadonlyArray<[LegacyFormat<unknown>, string, unknown]> = [
 			[profileStore, "MetaData", profile()],
 			[lapis, "migrationVersion", document()],
 		];
 		for (const [format, field, value] of formats) {
-			it(`${format.library}: stands in every record that Baton makes, and the record counts as Baton's`, () => {
+			it(`are added by every load and flush, and leave the record valid for Baton (${format.library})`, () => {
 				const given = giveBack(undefined, {
 					token: "t1",
 					fresh: { defaults: { n: 0 }, migrations: [], importLegacy: format },
@@ -211,20 +211,20 @@ export = () => {
 			});
 		}
 
-		it("of ProfileStore's record user ids and the messages' number stay, since its servers write them back", () => {
+		it("preserve ProfileStore's UserIds and GlobalUpdates counter", () => {
 			const made = written(profile(), profileStore);
 			expect(textOf(made.UserIds)).to.equal(textOf([7]));
 			expect(textOf(made.GlobalUpdates)).to.equal(textOf([2, []]));
 			expect(typeOf((made.MetaData as { ActiveSession: unknown }).ActiveSession)).to.equal("string");
 		});
 
-		it("it is written once: what the old library's servers changed in it since stays", () => {
+		it("are written only once, so that later changes by the old library's servers are kept", () => {
 			const made = written(profile(), profileStore);
 			const again = written({ ...made, Lock: undefined, GlobalUpdates: [3, [[3, {}]]] }, profileStore);
 			expect(textOf(again.GlobalUpdates)).to.equal(textOf([3, [[3, {}]]]));
 		});
 
-		it("a lockless write puts it into a record from before the format, too", () => {
+		it("are added by a flush to a Baton record that predates the importer", () => {
 			const request = flushing({ importLegacy: profileStore, updates: [add(1, 1)] });
 			const made = flush(record(), 1000, request).write as StoredRecord & Record<string, unknown>;
 			expect(made.MetaData).to.be.ok();
@@ -232,7 +232,7 @@ export = () => {
 			expect(shapeOf(made).kind).to.equal("record");
 		});
 
-		it("fields that a format of the game's own keeps never stand in for Baton's", () => {
+		it("never replace Baton's own fields, even if a custom format keeps fields with those names", () => {
 			const keeps = { Data: 1, Lock: 1, Pending: 1, Meta: 1, Old: 1 };
 			const importLegacy = { library: "Mine", keepOut: {}, read: () => ({ data: { n: 1 }, keeps }) };
 			const flushed = flush(5, 1000, flushing({ importLegacy, updates: [add(1, 1)] })).write;
@@ -242,13 +242,13 @@ export = () => {
 			}
 		});
 
-		it("other fields without its mark make a value no record of Baton's, as before", () => {
+		it("make a record invalid if Meta.KeepsOut is missing", () => {
 			expect(shapeOf({ ...record(), MetaData: {} }).kind).to.equal("other");
 		});
 	});
 
-	describe("the option", () => {
-		it("takes a function or a format, and names what is wrong with one", () => {
+	describe("the importLegacy option", () => {
+		it("accepts a valid custom format, and throws an error that names the problem for an invalid one", () => {
 			simulate({ seed: 1 }, (world) => {
 				const make = (importLegacy: unknown) => new Game(world, { driver: { importLegacy } as never });
 				const format = { library: "Mine", read: () => undefined, keepOut: {} };

@@ -37,8 +37,8 @@ function crashAfterSave(world: World, old: Host): number {
 // The records are those that the libraries from npm really write on the emulated cloud, with old and new servers side by side.
 export = () => {
 	for (const oldGame of oldGames()) {
-		describe(`moving over from ${oldGame.name}`, () => {
-			it("a released record moves with the one write of the load, with its user ids", () => {
+		describe(`importing from ${oldGame.name} while its servers still run`, () => {
+			it("a load imports an unlocked record in one request, and keeps its user ids", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const lobby = oldGame.moveTo(world);
@@ -55,7 +55,7 @@ export = () => {
 				});
 			});
 
-			it("a load of a player who has moved costs one request, as always", () => {
+			it("loading an already imported player costs one request", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const first = oldGame.moveTo(world);
@@ -69,7 +69,7 @@ export = () => {
 				});
 			});
 
-			it("while the old server has the session, the join fails as profile_locked, and that session goes on", () => {
+			it("a join returns profile_locked while an old server has the session, and that session continues", () => {
 				scene(oldGame, (world, old) => {
 					const session = sessionOf(old.join(7));
 					session.earn(5);
@@ -85,7 +85,7 @@ export = () => {
 				});
 			});
 
-			it("a load for no player answers at once that it is locked", () => {
+			it("driver.load returns profile_locked without waiting while an old server has the session", () => {
 				scene(oldGame, (world, old) => {
 					sessionOf(old.join(7));
 					const lobby = oldGame.moveTo(world);
@@ -96,7 +96,7 @@ export = () => {
 				});
 			});
 
-			it("a player whom the old server still saves waits for that save, and has what it wrote", () => {
+			it("a join waits for the old server's slow final save, and gets its data", () => {
 				scene(oldGame, (world, old) => {
 					const arrival = old.join(7);
 					sessionOf(arrival).earn(5);
@@ -119,7 +119,7 @@ export = () => {
 				});
 			});
 
-			it("a crashed old server is outwaited by its library's own figure, not before, with a warning", () => {
+			it("a crashed old server's lock is taken only after that library's own timeout, with a warning", () => {
 				scene(oldGame, (world, old) => {
 					const crashedAt = crashAfterSave(world, old);
 					const lobby = oldGame.moveTo(world);
@@ -132,7 +132,7 @@ export = () => {
 				});
 			});
 
-			it("a lockless flush passes the lock of a crashed server as a load does, and says so", () => {
+			it("a lockless flush takes over a crashed old server's lock after that library's timeout, and warns", () => {
 				scene(oldGame, (world, old) => {
 					const crashedAt = crashAfterSave(world, old);
 					const lobby = oldGame.moveTo(world);
@@ -147,7 +147,7 @@ export = () => {
 				});
 			});
 
-			it("a server that knows no store time yet learns it, and takes what is stale at its first join", () => {
+			it("a newly started server takes over an expired old lock at its first join", () => {
 				scene(oldGame, (world, old) => {
 					sessionOf(old.join(7)).save();
 					old.server.crash();
@@ -157,7 +157,7 @@ export = () => {
 			});
 
 			for (const effect of ["conflict", "rerun", "loseCommit", "loseAnswer", "landLate", "duplicate"] as const) {
-				it(`the write that moves a record is hit by ${effect}: moved once, nothing lost`, () => {
+				it(`a record is imported once and loses nothing if the import's write has the fault ${effect}`, () => {
 					scene(oldGame, (world, old) => {
 						playedOnOld(world, old);
 						const lobby = oldGame.moveTo(world);
@@ -182,7 +182,7 @@ export = () => {
 
 			for (const effect of ["crashBefore", "crashAfter"] as const) {
 				for (const nth of [1, 2, 3]) {
-					it(`the new server dies at its durable write ${nth} (${effect}): the next one goes on from what is stored`, () => {
+					it(`the next server loads the last stored data if the importing server crashes at write ${nth} (${effect})`, () => {
 						scene(oldGame, (world, old) => {
 							playedOnOld(world, old);
 							const first = oldGame.moveTo(world);
@@ -208,7 +208,7 @@ export = () => {
 				}
 			}
 
-			it("an old server that was taken for dead wakes up: its saves change nothing [long]", () => {
+			it("a frozen old server that resumes after the import cannot overwrite the record [long]", () => {
 				scene(oldGame, (world, old) => {
 					const session = sessionOf(old.join(7));
 					session.earn(5);
@@ -237,7 +237,7 @@ export = () => {
 				});
 			});
 
-			it("a leave save of the old server that lands after the move changes nothing [long]", () => {
+			it("an old server's final save changes nothing if it arrives after the import [long]", () => {
 				scene(oldGame, (world, old) => {
 					const arrival = old.join(7);
 					const session = sessionOf(arrival);
@@ -269,7 +269,7 @@ export = () => {
 				});
 			});
 
-			it("old, new, old, new: the old server sends the player off and writes nothing of Baton's", () => {
+			it("an old server fails to load an imported player, and leaves the data intact for the next Baton server", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const first = oldGame.moveTo(world);
@@ -291,7 +291,7 @@ export = () => {
 				});
 			});
 
-			it("an old server neither steals nor outwaits a session of the new game [long]", () => {
+			it("an old server cannot take over a Baton session, however long it waits [long]", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const lobby = oldGame.moveTo(world);
@@ -306,7 +306,7 @@ export = () => {
 				});
 			});
 
-			it("nor one whose new server has crashed, however long ago [long]", () => {
+			it("an old server cannot take over a crashed Baton server's expired lock [long]", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const lobby = oldGame.moveTo(world);
@@ -318,7 +318,7 @@ export = () => {
 				});
 			});
 
-			it("a player who is new to the game is kept from the old servers, too", () => {
+			it("an old server cannot load a new player whose record Baton created", () => {
 				scene(oldGame, (world, old) => {
 					const lobby = oldGame.moveTo(world);
 					const { player, profile } = lobby.join(7);
@@ -330,7 +330,7 @@ export = () => {
 				});
 			});
 
-			it("so is a record that Baton made before the driver had the format, from its next load on", () => {
+			it("an old server cannot load a Baton record that predates the importer, once a driver with it has loaded that record", () => {
 				scene(oldGame, (world, old) => {
 					const plain = new Game(world).attach();
 					const { player, profile } = plain.join(7);
@@ -345,7 +345,7 @@ export = () => {
 				});
 			});
 
-			it("two new servers at once: one has the record, the other finds it locked", () => {
+			it("if two Baton servers import a record at once, one loads it and the other gets profile_locked", () => {
 				scene(oldGame, (world, old) => {
 					playedOnOld(world, old);
 					const servers = [oldGame.moveTo(world), oldGame.moveTo(world)];
@@ -362,7 +362,7 @@ export = () => {
 				});
 			});
 
-			it("an old and a new server at once: never two sessions, whoever comes first", () => {
+			it("if an old server and a Baton server load at once, exactly one gets a session", () => {
 				for (const delay of [0, 0.02, 0.05, 0.1, 0.3]) {
 					scene(oldGame, (world, old) => {
 						playedOnOld(world, old);

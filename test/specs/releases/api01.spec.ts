@@ -48,12 +48,12 @@ const FAILED_TRADES: ReadonlyArray<[write: string, fault: Partial<Fault>, answer
 ];
 
 export = () => {
-	describe('api: "0.1" answers as the first release', () => {
-		it("a trade, and its id once more", () => {
+	describe('with api: "0.1", as in Baton 0.1,', () => {
+		it("a trade returns an outcome table, and duplicate_id if its id is repeated", () => {
 			agree(`${committed()} duplicate_id() 99`, (scene) => `${deal(scene)} ${deal(scene)} ${scene.a.data.coins}`);
 		});
 
-		it("a trade that is cancelled, has invalid data, or one profile twice", () => {
+		it("a trade returns the outcome cancelled, or the error invalid_data or same_profile", () => {
 			agree(`${textOf({ outcome: "cancelled" })} invalid_data() same_profile()`, (scene) => {
 				const { host, a, b } = scene;
 				const cancelled = shown(host.run(() => host.baton.trade(a, b, () => false)));
@@ -61,7 +61,7 @@ export = () => {
 			});
 		});
 
-		it("a large trade that changes one side, and its id once more", () => {
+		it("a large trade that changes one side commits, and returns duplicate_id if its id is repeated", () => {
 			agree(`${committed()} duplicate_id()`, ({ host, a, b }) => {
 				for (const each of [a, b])
 					host.change(each, (data) => ({ ...data, flags: { text: "x".rep(600_000) } }));
@@ -72,7 +72,7 @@ export = () => {
 		});
 
 		for (const [write, fault, answer] of FAILED_TRADES) {
-			it(`a trade whose ${write} fails`, () => {
+			it(`a trade whose ${write} write fails returns that version's result`, () => {
 				agree(answer, (scene) => {
 					scene.host.fault({ ...fault, op: "UpdateAsync", effect: "failBefore" });
 					return deal(scene);
@@ -80,7 +80,7 @@ export = () => {
 			});
 		}
 
-		it("a trade that another server has aborted", () => {
+		it("a trade that another server has aborted returns trade_aborted", () => {
 			agree("trade_aborted()", (scene) => {
 				const { host } = scene;
 				host.fault({ key: "Player_8", effect: "delay", seconds: 3, count: 1 });
@@ -93,7 +93,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction that is committed, cancelled or refused", () => {
+		it("a transaction returns true if committed, false if cancelled, and tx_aborted for invalid data", () => {
 			agree("boolean:true boolean:false tx_aborted(invalid_data)", ({ host, a, b }) => {
 				const results = host.run(() => [
 					host.pay(a, b),
@@ -104,7 +104,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction whose outcome is unknown, and its profiles meanwhile", () => {
+		it("an undecided transaction returns tx_unknown, as do saves and trades of its profiles", () => {
 			agree("tx_unknown(roblox) ".rep(3), (scene) => {
 				const { host, a, b } = scene;
 				host.fault({ store: "CKMarkers", effect: "failBefore" });
@@ -113,11 +113,11 @@ export = () => {
 			});
 		});
 
-		it("one profile twice in a transaction throws", () => {
+		it("a transaction throws if it is given the same profile twice", () => {
 			agree("twice", ({ host, a }) => host.run(() => thrownBy(() => host.pay(a, a))).match("twice")[0] as string);
 		});
 
-		it("lockless gives one profile a key, and close closes the key", () => {
+		it("lockless returns the same handle for the same key, and one close frees the key", () => {
 			agree("true true", ({ host }) => {
 				const [first, second] = [host.bank(), host.bank()];
 				host.run(() => second.close()).unwrap();
@@ -125,14 +125,14 @@ export = () => {
 			});
 		});
 
-		it("a tool's load ends a session as handed_over", () => {
+		it("a load with waitForLock on another server ends the session with the reason handed_over", () => {
 			agree("handed_over", ({ host, ended, build }) => {
 				new MixedGame(host.world, build).attach().load(KEY, { waitForLock: true });
 				return ended.join();
 			});
 		});
 
-		it("restoreAt in the future gives the newest version", () => {
+		it("restoreAt with a future time restores the newest version", () => {
 			for (const build of ["0c1bb75", "today"] as const) {
 				simulate({}, (world) => {
 					const options = { backend: "Memory" as const, api: build === "today" ? "0.1" : undefined };
@@ -145,7 +145,7 @@ export = () => {
 	});
 
 	describe("the exported DataDriver, trade and transaction", () => {
-		it("have the types of their API, on one server", () => {
+		it("return the result types of each driver's api option when both kinds of driver share a server", () => {
 			play(({ server }) => {
 				server.run(() => {
 					const options = { defaults: DEFAULTS, platform: server.platform };
@@ -161,7 +161,7 @@ export = () => {
 			});
 		});
 
-		it("can be extended", () => {
+		it("DataDriver can be subclassed", () => {
 			class Wallets extends DataDriver<Inventory> {
 				public coinsOf(key: string): number {
 					return this.load(key).unwrap().data.coins;
@@ -175,7 +175,7 @@ export = () => {
 			});
 		});
 
-		it("name the game's line in a misuse error", () => {
+		it("include the calling script's location in errors for invalid arguments", () => {
 			play(({ server }) => {
 				server.run(() => {
 					const options = { name: "Old", defaults: DEFAULTS, platform: server.platform };

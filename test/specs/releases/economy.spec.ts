@@ -92,8 +92,8 @@ export = () => {
 	for (const release of ESCROW_RELEASES) {
 		for (const builds of [[release, "today"] as const, ["today", release] as const]) {
 			const [from, to] = builds;
-			describe(`from ${from} to ${to}`, () => {
-				it("an escrow's request is made or refunded once, wherever its server crashes [long]", () => {
+			describe(`between Baton versions, from ${from} to ${to}`, () => {
+				it("an escrow request is completed or refunded exactly once after a crash at any write [long]", () => {
 					crashAtEachWrite(
 						builds,
 						(host) => host.deposit.run(host.driver.get(7)!, "Bank", 10),
@@ -112,7 +112,7 @@ export = () => {
 					);
 				});
 
-				it("a player hops in the middle of a request, whose answer the next server finds", () => {
+				it("the next server completes an open escrow request of a player who changes servers", () => {
 					simulate({}, (world) => {
 						const [first, second] = [new Market(world, from), new Market(world, to)];
 						const { player, profile } = first.join();
@@ -128,7 +128,7 @@ export = () => {
 					});
 				});
 
-				it("a message that was kept with its sender arrives once", () => {
+				it("a rejected message that was kept in its sender's record is delivered exactly once", () => {
 					const releaseOf = (build: Build) => (build === "today" ? undefined : build);
 					playPets(
 						(unused, first, world) => {
@@ -150,7 +150,7 @@ export = () => {
 					);
 				});
 
-				it("a crashed server is found by the roster alone, and taken off it [long]", () => {
+				it("a crashed server's changes are saved and its server list entry removed, even if ListKeysAsync fails [long]", () => {
 					withBuilds(builds, (first, second, world) => {
 						world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
 						const isListed = () =>
@@ -166,7 +166,7 @@ export = () => {
 			});
 		}
 
-		it(`servers of ${release} and of today contend for one bank and one stock`, () => {
+		it(`concurrent escrows and stock sales on version ${release} and the current one conserve coins and serials`, () => {
 			simulate({ switches: { strictConflicts: true } }, (world) => {
 				const hosts = [new Market(world, release), new Market(world, "today")];
 				const guests = [1, 2, 3, 4, 5, 6, 7, 8].map((user) => {

@@ -21,7 +21,7 @@ const withText = (bytes: number) => (data: Inventory) => ({ ...data, flags: { te
 
 // What a game of 0c1bb75 does, without the option `api`.
 export = () => {
-	it("its largest data load, save and shrink, and then have today's limit [long]", () => {
+	it("data of version 0.1's maximum size still loads and saves, and has the current limit once it shrinks [long]", () => {
 		withBuilds(["0c1bb75", "today"], (old, fresh, world) => {
 			const first = old.load();
 			old.change(first, withText(4_161_000));
@@ -58,13 +58,13 @@ export = () => {
 		});
 	});
 
-	it("txTtl and lockTtl are ttlSeconds and lockTtlSeconds", () => {
+	it("the old transaction options txTtl and lockTtl are aliases of ttlSeconds and lockTtlSeconds", () => {
 		const config: TransactionConfig = { txTtl: 5, lockTtl: 6 };
 		sameData(readOptions(config, DEFAULT_RETRY), readOptions({ ttlSeconds: 5, lockTtlSeconds: 6 }, DEFAULT_RETRY));
 		thrownBy(() => readOptions({ txTtl: 0 }, DEFAULT_RETRY), '"txTtl" must be');
 	});
 
-	it("the context takes any handle of a lockless record", () => {
+	it("ctx.get and ctx.set accept any handle of a lockless key in the transaction", () => {
 		simulate({}, (world) => {
 			const host = new MixedGame(world, "today");
 			const [first, second] = [host.bank(), host.bank()];
@@ -77,7 +77,7 @@ export = () => {
 		});
 	});
 
-	it("a Platform without what was added since serves players", () => {
+	it("a custom Platform with only the members of version 0.1 still loads and saves players", () => {
 		simulate({}, (world) => {
 			const server = world.startServer();
 			const platform: Platform = {
@@ -105,7 +105,7 @@ export = () => {
 		});
 	});
 
-	it("Recovery takes a table with the store's name, the platform and the backend", () => {
+	it("the Recovery constructor still accepts version 0.1's table of store, platform and backend", () => {
 		simulate({}, (world) => {
 			const server = world.startServer();
 			const { platform } = server;
@@ -115,7 +115,7 @@ export = () => {
 		});
 	});
 
-	it("peek shows what a player has just earned elsewhere, and waits for a slow answer", () => {
+	it("peek returns a player's unsaved changes from another server, even if the read takes 25 s", () => {
 		withBuilds(["today", "today"], (first, second, world) => {
 			first.change(first.join().profile, (data) => plus(data, 1));
 			world.wait(5);
@@ -124,7 +124,7 @@ export = () => {
 		});
 	});
 
-	it("drivers with a scope hand over to it, and from it after the deprecated requestUnscoped", () => {
+	it("a scoped driver hands off to version 0.1, and gets the profile back with the deprecated requestUnscoped", () => {
 		withBuilds(
 			["0c1bb75", "today"],
 			(old, fresh, world) => {
@@ -147,7 +147,7 @@ export = () => {
 		);
 	});
 
-	it("Handoff takes a driver with three callbacks, and has read, epoch and silenceSeconds", () => {
+	it("Handoff still supports version 0.1's register, read, epoch and silenceSeconds", () => {
 		play((host, world) => {
 			const other = new Game(world).attach().server;
 			const handoff = Handoff.shared(host.server.platform, host.server.jobId);
@@ -169,13 +169,13 @@ export = () => {
 		});
 	});
 
-	it("a format's keepOut and read can be used in a format of the game's own", () => {
+	it("fromLapis exposes keepOut and read for use in a custom import format", () => {
 		const { keepOut, read } = fromLapis((data) => data);
 		expect(keepOut.migrationVersion).to.be.a("number");
 		expect(read({ data: 5, migrationVersion: 0 })?.data).to.equal(5);
 	});
 
-	it("with tails: false, it finds all but a minute after a crash of today's build, and no living lock stale", () => {
+	it("with tails: false, version 0.1 never takes a running server's lock, and finds its autosave after a crash", () => {
 		simulate({}, (world) => {
 			const fresh = new MixedGame(world, "today", { tails: false }).attach();
 			const [old, unattached] = [new MixedGame(world, "0c1bb75").attach(), new MixedGame(world, "0c1bb75")];

@@ -17,7 +17,7 @@ export = () => {
 	for (const builds of PAIRS) {
 		const releaseOf = (build: Build) => (build === "today" ? undefined : build);
 
-		describe(`${builds[1]} reads what ${builds[0]} has stored`, () => {
+		describe(`version ${builds[1]} reads what version ${builds[0]} has stored`, () => {
 			for (const kind of ["trade", "transaction", "purchase"] as const) {
 				for (const ending of ENDS) {
 					it(`the redo record of a stuck ${kind}, after a ${ending}`, () => {
@@ -34,7 +34,7 @@ export = () => {
 			}
 
 			for (const stage of ["Preparing", "Committed"] as const) {
-				it(`a retried journal in the state ${stage}`, () => {
+				it(`a trade's journal whose first write was retried, after a crash in the state ${stage}`, () => {
 					withBuilds(builds, (writer, reader, world) => {
 						const [a, b] = [writer.join(7).profile, writer.join(8).profile];
 						world.wait(10);
@@ -65,7 +65,7 @@ export = () => {
 				});
 			}
 
-			it("each kind of Roblox value", () => {
+			it("vectors, CFrames, colors, DateTimes and enum items encoded by toStored", () => {
 				const values: ReadonlyArray<RobloxValue> = [
 					new Vector2(0.1, -2),
 					new Vector3(1, 2.5, 1e20),

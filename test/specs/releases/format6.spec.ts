@@ -13,9 +13,9 @@ const PAIRS: ReadonlyArray<readonly [Build, Build]> = [
 
 export = () => {
 	for (const builds of PAIRS) {
-		describe(`${builds[1]} reads what ${builds[0]} has stored`, () => {
+		describe(`version ${builds[1]} reads what version ${builds[0]} has stored`, () => {
 			for (const store of [undefined, TAILS_NAME]) {
-				it(`a log that failed over during an outage of ${store ?? "all maps"}`, () => {
+				it(`a log that moved to the DataStore during a MemoryStore outage of ${store ?? "all maps"}`, () => {
 					withBuilds(builds, (writer, reader, world) => {
 						const profiles = USERS.map((user) => writer.join(user).profile);
 						const earn = (seconds: number) => {
@@ -38,7 +38,7 @@ export = () => {
 				});
 			}
 
-			it("a UDim and a UDim2", () => {
+			it("a UDim and a UDim2 encoded by toStored", () => {
 				const values = [new UDim(0.1, -20), new UDim2(0.5, 3, -1.25, 400)];
 				withBuilds(builds, (writer, reader) => {
 					const written = values.map((value) => writer.baton.toStored(value));

@@ -64,8 +64,8 @@ function hasChanges(log: Generation): boolean {
 }
 
 export = () => {
-	describe("the deprecated members of Handoff return what they did in 0.4.0", () => {
-		it("presence", () => {
+	describe("the deprecated members of Handoff behave as in version 0.4.0", () => {
+		it("handoff.presence returns the same heartbeat state", () => {
 			agree(({ world, handoff, jobId, see }) => {
 				const { presence } = handoff;
 				const { pace } = presence;
@@ -89,7 +89,7 @@ export = () => {
 		});
 
 		// `touch`, `leave`, `covers`, `reserveMark` and `writeMark` need a `TailSlot`, which no release exported.
-		it("tails, on a server with unsaved changes", () => {
+		it("the write methods of handoff.tails log the same unsaved changes", () => {
 			agree((scene) => {
 				const { holder, remote, see } = scene;
 				const { tails } = remote;
@@ -111,7 +111,7 @@ export = () => {
 			});
 		});
 
-		it("tails: the members without a visible effect on an empty log can still be called", () => {
+		it("the remaining methods of handoff.tails can still be called on an empty log", () => {
 			agree(({ handoff: { tails }, see }) => {
 				tails.onCollect.connect(() => {});
 				tails.enable();
@@ -126,7 +126,7 @@ export = () => {
 		});
 
 		for (const member of ["stepAside", "remove"] as const) {
-			it(`tails.${member} deletes the primary log`, () => {
+			it(`handoff.tails.${member} deletes the MemoryStore log`, () => {
 				agree(({ handoff, holder, remote, jobId }) => {
 					holder.run(() => {
 						remote.tails.stop();
@@ -138,7 +138,7 @@ export = () => {
 			});
 		}
 
-		it("tails and peers, on the log of a crashed server", () => {
+		it("handoff.tails and handoff.peers read, close and erase a crashed server's log", () => {
 			agree((scene) => {
 				const { handoff, holder, jobId, see } = scene;
 				const { tails, peers, sweep } = handoff;
@@ -161,7 +161,7 @@ export = () => {
 			});
 		});
 
-		it("lifeOf", () => {
+		it("handoff.lifeOf returns the same results for a running and a crashed server", () => {
 			agree(({ world, handoff, holder, jobId, see }) => {
 				const { clock } = holder.server.platform;
 				handoff.sweep.stop();
@@ -187,7 +187,7 @@ export = () => {
 			});
 		});
 
-		it("sweep and finishers", () => {
+		it("handoff.sweep closes a crashed server's log, and handoff.finishers lists the driver's store", () => {
 			agree((scene) => {
 				const { world, handoff, holder, jobId, see } = scene;
 				const { sweep, finishers } = handoff;
@@ -208,7 +208,7 @@ export = () => {
 			});
 		});
 
-		it("requestBox and requestUnscoped", () => {
+		it("handoff.requestBox and handoff.requestUnscoped deliver release requests", () => {
 			agree(({ world, handoff, holder, remote, jobId }) => {
 				const requested = new Array<string>();
 				const driver = {

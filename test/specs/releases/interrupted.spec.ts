@@ -11,7 +11,7 @@ function partnerCoins(host: MixedGame): number {
 
 export = () => {
 	for (const builds of PAIRS) {
-		describe(`a server of ${builds[0]} crashes after any write, and one of ${builds[1]} recovers`, () => {
+		describe(`after version ${builds[0]} crashes at any write, version ${builds[1]} atomically recovers`, () => {
 			it("a trade, from its journal", () => {
 				crashAtEachWrite(
 					builds,

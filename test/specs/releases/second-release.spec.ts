@@ -17,8 +17,8 @@ function onBoth(key: ((user: Player) => string) | undefined, warning: string, bo
 const slotOf = (user: object): number => (user as { readonly Slot?: number }).Slot ?? 1;
 
 export = () => {
-	describe("programs of 70559e7", () => {
-		it("read profile.Data or profile.data", () => {
+	describe("game code written for Baton version 70559e7", () => {
+		it("can still read `profile.Data ?? profile.data`, with a warning", () => {
 			onBoth(undefined, 'profile.Data of "Player_7" is nil. Read profile.data', (host) => {
 				const { profile } = host.join();
 				const bank = host.driver.lockless("Bank").unwrap();
@@ -29,7 +29,7 @@ export = () => {
 			});
 		});
 
-		it("reach an absent user by a key that reads an absent field", () => {
+		it("can still peek and erase an offline user if the key option reads a missing field, with a warning", () => {
 			const key = (user: Player): string => `${user.UserId}_slot${slotOf(user)}`;
 			onBoth(key, 'reads "Slot", which is not available for user 9', (host) => {
 				host.world.store(STORE).set("9_slot1", recordOf(5));
@@ -40,7 +40,7 @@ export = () => {
 			});
 		});
 
-		it("let a player in by such a key, although a Player throws for an unknown member", () => {
+		it("still loads a player if the key option reads a member that Player lacks, with a warning", () => {
 			const key = (user: Player): string => {
 				if (rawget(user, "Name") !== undefined) error("Slot is not a valid member of Player");
 				return `${user.UserId}_slot${slotOf(user)}`;
@@ -52,7 +52,7 @@ export = () => {
 			["70559e7", "busy committed; kept; 0 listed"],
 			[undefined, "committed committed; removed; 1 listed"],
 		] as const) {
-			it(`get the answers that the manual lists for ${release ?? "today"}`, () => {
+			it(`gets the documented results for concurrent transactions, erase and negative scores on ${release ?? "today"}`, () => {
 				playWith({ release }, (host, world) => {
 					const make = release !== undefined ? released(release).leaderboard : leaderboard;
 					const board = host.run(() => make(host.driver, "Coins", () => -1));
@@ -78,7 +78,7 @@ export = () => {
 			["holds the id only by chance", (user: Player) => `slot${slotOf(user)}`],
 			["would be another during a visit", (user: Player) => `${user.Name}_${user.UserId}`],
 		] as const) {
-			it(`get invalid_key for a key that ${what}`, () => {
+			it(`gets invalid_key for an offline user whose key ${what}`, () => {
 				playWith({ driver: { key } }, (host) => {
 					same(failureOf(host.run(() => host.driver.peek(1))).type, "invalid_key", "the error");
 				});

@@ -4,7 +4,7 @@ import { BOTH_WAYS, plus, sameData, withBuilds } from "./mixedGame";
 
 export = () => {
 	for (const release of RELEASES) {
-		it(`a player hops between ${release} and today's build within seconds, and loses nothing`, () => {
+		it(`a player moves between servers on version ${release} and the current one within 5 s, and loses nothing`, () => {
 			withBuilds([release, "today"], (old, fresh, world) => {
 				for (const hop of $range(0, 7)) {
 					const host = hop % 2 === 0 ? old : fresh;
@@ -21,8 +21,8 @@ export = () => {
 	}
 
 	for (const builds of BOTH_WAYS) {
-		describe(`from ${builds[0]} to ${builds[1]}`, () => {
-			it("a crash loses no play that was in the tail", () => {
+		describe(`between Baton versions, from ${builds[0]} to ${builds[1]}`, () => {
+			it("logged changes are recovered after a crash", () => {
 				withBuilds(builds, (first, second, world) => {
 					first.change(first.join().profile, (data) => plus(data, 9));
 					world.wait(7);
@@ -34,7 +34,7 @@ export = () => {
 
 			const failsOver = FAILOVER_RELEASES.some((release) => builds.includes(release));
 
-			it(`a living server that hears no messages ${failsOver ? "hands over through MemoryStore" : "keeps its lock"}`, () => {
+			it(`a holder that is cut off from MessagingService ${failsOver ? "hands over through MemoryStore" : "keeps its lock"}`, () => {
 				withBuilds(builds, (first, second, world) => {
 					const { profile } = first.join();
 					first.server.partition("Messaging");
@@ -49,7 +49,7 @@ export = () => {
 				});
 			});
 
-			it("a message reaches a player who plays, and one who is offline, once", () => {
+			it("a message that is sent twice with one id is applied once, to an online and an offline player", () => {
 				withBuilds(builds, (first, second) => {
 					const { profile } = second.join();
 					for (const user of [7, 7, 8, 8]) {
@@ -63,7 +63,7 @@ export = () => {
 	}
 
 	for (const release of LATER_RELEASES) {
-		it(`transactions of ${release} and of today's build contend for one lockless record`, () => {
+		it(`concurrent transactions of version ${release} and the current one on one lockless key all commit`, () => {
 			withBuilds([release, "today"], (old, fresh, world) => {
 				const payers = [old, fresh].map((host, place) => {
 					const [{ profile }, bank] = [host.join(7 + place), host.bank()];

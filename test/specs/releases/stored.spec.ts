@@ -22,9 +22,9 @@ const migration = (name: string, coins: number): Migration => ({
 
 export = () => {
 	for (const release of RELEASES) {
-		describe(`today's build opens what ${release} has stored`, () => {
+		describe(`with data stored by version ${release}, the current version`, () => {
 			for (const ending of ["shutdown", "crash"] as const) {
-				it(`a record, after a ${ending}`, () => {
+				it(`peeks and loads a record unchanged after a ${ending}`, () => {
 					withBuilds([release, "today"], (old, fresh) => {
 						const { profile } = old.join();
 						old.change(profile, () => RICH);
@@ -37,7 +37,7 @@ export = () => {
 				});
 			}
 
-			it("a record in a scope, whose migrations do not run again", () => {
+			it("loads a record in a scope, and runs only the migrations that it lacks", () => {
 				simulate({}, (world) => {
 					const migrations = [migration("first", 1000), migration("second", 1)];
 					const old = new MixedGame(world, release, { scope: "S", migrations: [migrations[0]] });
@@ -46,7 +46,7 @@ export = () => {
 				});
 			});
 
-			it("the id of a trade, which is not made twice", () => {
+			it("recognizes a trade's id, and does not repeat that trade", () => {
 				withBuilds([release, "today"], (old, fresh) => {
 					for (const host of [old, fresh]) {
 						const [a, b] = [host.join(7).profile, host.join(8).profile];
@@ -58,7 +58,7 @@ export = () => {
 				});
 			});
 
-			it("a lockless record, which both go on writing", () => {
+			it("can take turns with that version in writing a lockless record", () => {
 				withBuilds([release, "today"], (old, fresh) => {
 					for (const host of [old, fresh, old, fresh]) {
 						const bank = host.bank();
@@ -72,10 +72,10 @@ export = () => {
 	}
 
 	for (const release of LATER_RELEASES) {
-		describe(`today's build opens what ${release} has stored, and the first release could not`, () => {
+		describe(`with messages, logs and leaderboards stored by version ${release}, the current version`, () => {
 			const builds = [release, "today"] as const;
 
-			it("an inbox, and the ids of its messages", () => {
+			it("applies a queued message, and ignores a second one with its id", () => {
 				withBuilds(builds, (old, fresh, world) => {
 					const holder = new MixedGame(world, release).attach();
 					holder.join();
@@ -90,7 +90,7 @@ export = () => {
 				});
 			});
 
-			it("a tail with each kind of change", () => {
+			it("recovers logged additions, replacements and removals in fields and arrays", () => {
 				const changes: ReadonlyArray<(data: Inventory) => Inventory> = [
 					(data) => ({ ...data, coins: 1, flags: { ...data.flags, off: undefined, added: [true] } }),
 					(data) => ({ ...data, pets: [...data.pets, { name: "New", level: 1 }] }),
@@ -112,7 +112,7 @@ export = () => {
 				}
 			});
 
-			it("buffers, in a record and in a tail", () => {
+			it("loads buffers from both the record and the log", () => {
 				withBuilds(builds, (old, fresh, world) => {
 					const { profile } = old.join();
 					const put = (name: string) =>
@@ -131,7 +131,7 @@ export = () => {
 				});
 			});
 
-			it("the tails of a large server, which exceed one primary log", () => {
+			it("recovers the logged changes of 100 players, which exceed one MemoryStore key", () => {
 				withBuilds(builds, (old, fresh, world) => {
 					const users = new Array<number>();
 					for (const user of $range(1, 100)) users.push(user);
@@ -157,7 +157,7 @@ export = () => {
 			});
 
 			for (const weekly of [false, true]) {
-				it(`${weekly ? "a weekly" : "an all-time"} leaderboard, which both go on writing`, () => {
+				it(`shares ${weekly ? "a weekly" : "an all-time"} leaderboard with that version`, () => {
 					simulate({}, (world) => {
 						const tops = builds.map((build, place) => {
 							const host = new MixedGame(world, build);

@@ -53,7 +53,7 @@ function playServer(world: World, build: Build, random: SeededRandom, round: num
 
 export = () => {
 	for (const release of RECENT_RELEASES) {
-		it(`servers of ${release} and of today take turns through crashes, and then the game is rolled back [long]`, () => {
+		it(`no coins or progress are lost as crashing servers alternate between version ${release} and the current one [long]`, () => {
 			for (const seed of $range(1, 6)) {
 				simulate({ seed }, (world) => {
 					const random = new SeededRandom(seed).fork("upgrade");
@@ -64,7 +64,7 @@ export = () => {
 		});
 	}
 
-	it("a sweep of 47c3ce2 clears a crashed server of today, and today's takes it off the roster [long]", () => {
+	it("version 47c3ce2 saves a crashed current server's changes, and a current server then removes it from the server list [long]", () => {
 		withBuilds(["today", "47c3ce2"], (fresh, old, world) => {
 			fresh.change(fresh.join().profile, (data) => plus(data, 9));
 			world.wait(5);
@@ -78,7 +78,7 @@ export = () => {
 	});
 
 	for (const release of ["2e3cb52", "7bb660d2", "5aea8c09", "eb18529c", "8bfe55f8", "6453bb3d"] as const) {
-		it(`${release} applies fine patches from a log in form 1`, () => {
+		it(`version ${release} recovers scattered changes to array items from the current version's log`, () => {
 			withBuilds(["today", release], (fresh, old, world) => {
 				const [{ profile }] = USERS.map((user) => fresh.join(user));
 				fresh.change(profile, (data) => ({ ...data, pets: petsOf(60, 1) }));
@@ -103,7 +103,7 @@ export = () => {
 		});
 	}
 
-	it("with tails: false, no commit keeps 70559e7 out of a shared key, wherever its server crashes [long]", () => {
+	it("with tails: false, version 70559e7 can commit on a lockless key after a current server crashes at any write [long]", () => {
 		for (const nth of $range(1, 14)) {
 			simulate({}, (world) => {
 				const fresh = new MixedGame(world, "today", { tails: false }).attach();

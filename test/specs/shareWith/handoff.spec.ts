@@ -6,7 +6,7 @@ export = () => {
 	for (const library of LIBRARIES) {
 		const isStore = library === "ProfileStore";
 
-		describe(`handoff with ${library}`, () => {
+		describe(`handoff between a shareWith driver and old servers on ${library}`, () => {
 			it("rules S19 and S21: passes unsaved changes both ways between living servers", () => {
 				mixed(library, (scene) => {
 					const first = scene.play(scene.old, "a");
@@ -21,7 +21,7 @@ export = () => {
 				});
 			});
 
-			it("rule S21: a player's join outwaits a crashed old server, and is sent off for a living one", () => {
+			it("rule S21: a join takes a crashed old server's lock after a timeout, and is kicked when a running one requests it", () => {
 				mixed(library, (scene) => {
 					scene.play(scene.old, "lost");
 					scene.old.server.crash();
@@ -35,7 +35,7 @@ export = () => {
 				});
 			});
 
-			it("rule S21: takes no old session by Baton's age, only by that library's", () => {
+			it("rule S21: driver.load takes an old server's lock only after that library's own expiry time", () => {
 				mixed(library, (scene) => {
 					scene.play(scene.old, "a");
 					scene.old.server.crash();
@@ -48,7 +48,7 @@ export = () => {
 				});
 			});
 
-			it("rule S21: leaves the record to a server that has asked later", () => {
+			it("rule S21: a waiting join returns profile_locked if an old server requests the record after it", () => {
 				mixed(library, (scene) => {
 					scene.play(scene.old, "lost");
 					scene.old.server.crash();
@@ -60,7 +60,7 @@ export = () => {
 				});
 			});
 
-			it("rule S22: is never taken for dead while it idles", () => {
+			it("rule S22: an idle Baton session refreshes LastUpdate often enough that old servers do not treat it as crashed", () => {
 				mixed(library, (scene) => {
 					const session = scene.play(scene.baton, "a");
 					for (let look = 0; look < 100; look++) {
@@ -73,7 +73,7 @@ export = () => {
 				});
 			});
 
-			it("rule S23: opens the records again right after a transaction", () => {
+			it("rule S23: an old server can load a player 2 s after their transaction on Baton", () => {
 				mixed(library, (scene) => {
 					const { baton } = scene;
 					const [a, b] = [KEY, "Player_8"].map((key) => scene.play(baton, "a", key));
@@ -83,7 +83,7 @@ export = () => {
 				});
 			});
 
-			it("keeps tails and the quick takeover between Baton's servers, also after an old server's message", () => {
+			it("another Baton server recovers logged changes within 14 s of a crash, even after an old server's message", () => {
 				mixed(library, (scene) => {
 					const other = scene.start("driver");
 					scene.play(scene.baton, "a");
@@ -98,7 +98,7 @@ export = () => {
 		});
 	}
 
-	it("a load does not write its request again once it finds it in the record", () => {
+	it("a load does not write its release request to a ProfileStore record again if it finds it already there", () => {
 		mixed("ProfileStore", (scene) => {
 			const held = scene.play(scene.old, "a");
 			const lobby = scene.game().attach();

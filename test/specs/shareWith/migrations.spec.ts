@@ -68,7 +68,7 @@ export = () => {
 		});
 	});
 
-	it("the drop-in rejects a migrated record, and names what can open it", () => {
+	it("the drop-in fails to load a record with a driver's migrations, and its warning says what can load it", () => {
 		simulate({}, (world) => {
 			visitDropIn(world);
 			const lobby = startDriver(world, true);

@@ -5,7 +5,7 @@ import { Game, KEY, STORE } from "../game";
 import { LIBRARIES, mixed } from "./scene";
 
 export = () => {
-	it("a driver beside a store of the drop-in is told to replace it", () =>
+	it("creating a driver for a drop-in's store throws an error that says to replace that store", () =>
 		simulate({}, (world) => {
 			const on = world.startServer();
 			on.run(() => create(on.platform).New(STORE, {}));
@@ -14,14 +14,14 @@ export = () => {
 
 	for (const library of LIBRARIES) {
 		for (const writer of ["old", "baton"] as const) {
-			it(`a driver without shareWith names the option at a record of ${library} from the ${writer} server`, () =>
+			it(`a driver without shareWith fails to load a ${library} record saved by the ${writer} server, and suggests the option`, () =>
 				mixed(library, (scene) => {
 					scene.visit(scene[writer], "a");
 					expectText(failureOf(scene.game({}).tryLoad(KEY)).message, "set the option shareWith");
 				}));
 		}
 
-		it(`a driver warns once of messages of ${library}, and leaves them`, () =>
+		it(`a shareWith driver warns once about queued ${library} messages, and leaves them in the record`, () =>
 			mixed(library, (scene) => {
 				const { world, baton } = scene;
 				scene.visit(baton, "a");

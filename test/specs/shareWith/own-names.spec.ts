@@ -16,7 +16,7 @@ export = () => {
 	for (const from of KINDS) {
 		for (const to of KINDS) {
 			for (const ending of ["release", "crash"]) {
-				it(`rule S25: texts and names like Baton's own come back: ${from} to ${to}, by a ${ending}`, () => {
+				it(`rule S25: strings and field names that resemble Baton's reserved ones survive a ${ending}, from ${from} to ${to}`, () => {
 					simulate({}, (world) => {
 						const first = WRITERS[from](world, clashing());
 						if (ending === "release") first.leave();
@@ -34,7 +34,7 @@ export = () => {
 			}
 
 			for (const { writer, reader } of CROSSINGS) {
-				it(`a tail goes from the ${from} to the ${to}, ${writer !== undefined ? "from" : "to"} ${writer ?? reader}`, () => {
+				it(`a ${to} recovers a crashed ${from}'s logged changes if version ${writer ?? reader} ${writer !== undefined ? "wrote" : "reads"} the log`, () => {
 					simulate({}, (world) => {
 						const hotbar = () => ["axe", undefined, "bow", "map"];
 						WRITERS["drop-in"](world, { hotbar: hotbar(), pets: ["Rex"] }).leave();
@@ -54,7 +54,7 @@ export = () => {
 	}
 
 	for (const { writer, reader } of CROSSINGS) {
-		it(`attachments and odd values in a tail apply ${writer !== undefined ? "from" : "to"} ${writer ?? reader}`, () => {
+		it(`logged user ids, processed messages, NaN and array holes are recovered if version ${writer ?? reader} ${writer !== undefined ? "wrote" : "reads"} the log`, () => {
 			simulate({}, (world) => {
 				const first = dropIn(world, writer);
 				first.server.run(() => [1, 2].forEach((coins) => first.store.MessageAsync(KEY, { coins })));
@@ -79,7 +79,7 @@ export = () => {
 		});
 	}
 
-	it("the drop-in tells a marker's text from NaN, also in a table that it knows, and in metadata", () => {
+	it("the drop-in distinguishes NaN from a string equal to Baton's escape code for NaN, in Data and metadata", () => {
 		simulate({}, (world) => {
 			const { server, start } = dropIn(world);
 			const profile = start();
@@ -106,7 +106,7 @@ export = () => {
 		});
 	});
 
-	it("no check, migration or peek sees what a crashed drop-in has carried", () => {
+	it("check, migrations and peek never see the internal CKCarried field from a crashed drop-in's log", () => {
 		simulate({}, (world) => {
 			const first = dropIn(world);
 			const profile = first.start();
@@ -128,7 +128,7 @@ export = () => {
 	});
 
 	for (const how of ["trade", "transaction"]) {
-		it(`a ${how} passes such a text on, wherever its server crashes`, () => {
+		it(`a ${how} preserves strings that resemble Baton's escape codes, whenever its server crashes`, () => {
 			const endings = new Set<boolean>();
 			for (const tenths of $range(0, 16, 2)) {
 				simulate({}, (world) => {
@@ -158,7 +158,7 @@ export = () => {
 		});
 	}
 
-	it("they pass through defaults, messages, lockless keys, imports and restores", () => {
+	it("data that resembles Baton's reserved names survives defaults, messages, lockless edits, imports and restores", () => {
 		simulate({ maxSeconds: 20000 }, (world) => {
 			const lobby = new Game<Data>(world, {
 				driver: { defaults: clashing(), shareWith: "ProfileStore", importLegacy: (title) => ({ title }) },
@@ -193,7 +193,7 @@ export = () => {
 		});
 	});
 
-	it("a driver without shareWith keeps them too", () => {
+	it("a driver without shareWith preserves data that resembles Baton's reserved names through a crash", () => {
 		simulate({}, (world) => {
 			const lobby = new Game<Data>(world, { driver: { defaults: {} } }).attach();
 			const { profile } = lobby.join();

@@ -28,7 +28,7 @@ function stock(world: World, fields: Data, key = KEY): void {
 }
 
 export = () => {
-	it("rule S25: signals, purchases, leaderboards and shared commits get the game's own data", () => {
+	it("rule S25: with shareWith, signals, purchases, leaderboards and transactions see the data without Baton's escaping", () => {
 		simulate({}, (world) => {
 			stock(world, odd());
 			stock(world, odd(), "guild");
@@ -82,7 +82,7 @@ export = () => {
 		});
 	});
 
-	it("a migration in place, beside a buffer, may write such texts", () => {
+	it("with shareWith, a migration may write a string that resembles an escape code into data that has a buffer", () => {
 		simulate({}, (world) => {
 			const bytes = () => ({ bytes: buffer.fromstring("ab"), name: NAN });
 			stock(world, { pet: { name: "Rex" }, box: bytes() });
@@ -108,7 +108,7 @@ export = () => {
 		"a migration": { stored: {}, options: { migrations: [{ name: "same", migrate: (data) => data }] } },
 	};
 	for (const [what, { stored, loaded = stored, options }] of pairs(BESIDE_A_GAP)) {
-		it(`a driver takes a stored list with gaps, also from a tail, with ${what}`, () => {
+		it(`a shareWith driver keeps a crashed drop-in's array with holes but rejects a new one, in a record with ${what}`, () => {
 			simulate({}, (world) => {
 				stock(world, stored);
 				const first = WRITERS["drop-in"](world, { hotbar: hotbar() });
@@ -126,12 +126,12 @@ export = () => {
 	}
 
 	for (const how of ["trade", "transaction"]) {
-		// The emulated Open Cloud cuts a list at its gap. The real desk passes data as sealed text.
+		// The emulated Open Cloud cuts a list at its gap. The real admin CLI passes data as opaque text.
 		for (const [who, fields] of [
 			["a message", odd],
 			["the desk", clashing],
 		] as const) {
-			it(`${who} leaves the data of a crashed ${how} whole`, () => {
+			it(`${who === "a message" ? who : "the admin CLI"} keeps a crashed ${how} atomic, and preserves data that needs escaping`, () => {
 				const endings = new Set<boolean>();
 				for (const nth of $range(1, 5)) {
 					simulate({}, (world) => {
@@ -174,7 +174,7 @@ export = () => {
 		}
 	}
 
-	it("the desk's send, restore and undo keep them, and NaN", () => {
+	it("the admin CLI's send, restore and undo preserve NaN and data that resembles Baton's reserved names", () => {
 		simulate({ maxSeconds: 20000 }, (world) => {
 			const before = { ...clashing(), ratio: 0 / 0 };
 			stock(world, before);
@@ -191,7 +191,7 @@ export = () => {
 	});
 
 	for (const place of ["the store", "Mock"]) {
-		it(`templates, views and LastSavedData have them as written, in ${place}`, () => {
+		it(`data that resembles Baton's reserved names is unchanged in the template, LastSavedData and GetAsync, in ${place}`, () => {
 			simulate({}, (world) => {
 				const { server, store: live } = dropIn(world, undefined, clashing());
 				const store = place === "Mock" ? live.Mock : live;
@@ -214,7 +214,7 @@ export = () => {
 		["fields", clashing],
 		["a list", () => [GAP, undefined, 0 / 0, NAN]],
 	] as const) {
-		it(`ProfileService's tags and updates have them as written, beside data that are ${shape}`, () => {
+		it(`ProfileService's meta tags and global updates preserve values that need escaping (Data: ${shape})`, () => {
 			simulate({}, (world) => {
 				const serve = () => {
 					const server = world.startServer();
@@ -251,7 +251,7 @@ export = () => {
 		});
 	}
 
-	it("a session after a release that has failed at first has them", () => {
+	it("a rejoin during a failing release preserves the user ids and data that needs escaping", () => {
 		simulate({}, (world) => {
 			const { server, start } = dropIn(world);
 			const profile = start();
@@ -270,7 +270,7 @@ export = () => {
 	});
 
 	for (const release of RECENT_RELEASES) {
-		it(`a record that ${release} has stored opens whole`, () => {
+		it(`the drop-in loads NaN, array holes and reserved-looking names unchanged from a record saved by version ${release}`, () => {
 			simulate({}, (world) => {
 				const fields = () => ({
 					list: [0 / 0, undefined, undefined, undefined, 1],

@@ -23,7 +23,7 @@ const CASES = [
 
 export = () => {
 	for (const [place, inData, inMetaData, options] of CASES) {
-		it(`a purchase that the old game has noted in ${place} is not granted again`, () =>
+		it(`a purchase whose id the old library recorded in ${place} is not granted again`, () =>
 			simulate({}, (world) => {
 				const MetaData = { SessionLoadCount: 1, ...inMetaData };
 				world

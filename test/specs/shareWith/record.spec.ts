@@ -20,7 +20,7 @@ function overwrite({ old }: Scene, entry: string): void {
 export = () => {
 	for (const library of LIBRARIES) {
 		describe(`a record shared with ${library}`, () => {
-			it("rule S18: is whole for that library if Baton has made it, and keeps its user ids", () => {
+			it("rule S18: can be loaded and saved by that library if Baton created it, and keeps its user ids", () => {
 				mixed(library, (scene) => {
 					const lobby = scene.game().attach();
 					const { profile } = lobby.join();
@@ -33,7 +33,7 @@ export = () => {
 				});
 			});
 
-			it("rule S18: keeps each side's messages until that side has the player", () => {
+			it("rule S18: keeps each library's queued messages until that library loads the player", () => {
 				mixed(library, (scene) => {
 					const { old, baton, world } = scene;
 					old.server.run(() => old.send(KEY, "before the first join"));
@@ -46,7 +46,7 @@ export = () => {
 				});
 			});
 
-			it("rule S20: drops the tail of a lock that an old server has passed over", () => {
+			it("rule S20: does not get a crashed Baton server's logged changes once an old server has taken it over", () => {
 				mixed(library, (scene) => {
 					const other = scene.start("driver");
 					scene.play(scene.baton, "tail");
@@ -57,7 +57,7 @@ export = () => {
 				});
 			});
 
-			it("rule S20: refuses the save of a session that an old server has passed over", () => {
+			it("rule S20: rejects a Baton session's save once an old server has taken it over", () => {
 				mixed(library, (scene) => {
 					const { server } = scene.baton;
 					const session = scene.play(scene.baton, "late");
@@ -70,7 +70,7 @@ export = () => {
 				});
 			});
 
-			it("applies what a tail carries, and shows it to no load", () => {
+			it("recovers logged meta tags and processed messages after a crash, without exposing them in the data", () => {
 				mixed(library, (scene) => {
 					const { old, baton, world } = scene;
 					const other = scene.start("driver");
@@ -100,7 +100,7 @@ export = () => {
 				});
 			});
 
-			it("is read, put back to a version of that library, and erased by a driver", () => {
+			it("supports a driver's peek, erase, and restoreAt to a version that the old library saved", () => {
 				mixed(library, (scene) => {
 					scene.visit(scene.old, "a");
 					const moment = scene.world.cloudTime() + 1;
@@ -123,7 +123,7 @@ export = () => {
 				});
 			});
 
-			it("rule S18: is refused untouched by drivers without the option, also of 70559e7", () => {
+			it("rule S18: makes drivers without shareWith return outdated without writing, including version 70559e7", () => {
 				mixed(library, (scene) => {
 					scene.visit(scene.baton, "a");
 					scene.play(scene.old, "b");
@@ -138,7 +138,7 @@ export = () => {
 			});
 
 			for (const isMoved of [false, true]) {
-				it(`is not made of a ${isMoved ? "moved" : "plain"} record, which 70559e7 goes on using`, () => {
+				it(`is not created from ${isMoved ? "an imported" : "a plain"} Baton record, which stays usable by version 70559e7`, () => {
 					mixed(library, (scene) => {
 						if (isMoved) scene.visit(scene.old, "old");
 						const lobby = scene
@@ -164,7 +164,7 @@ export = () => {
 				});
 			});
 
-			it("cannot be combined with a format that keeps it out", () => {
+			it("cannot use fromProfileStore too: the driver's constructor throws", () => {
 				mixed(library, (scene) => {
 					expect(() => scene.game({ driver: { shareWith: library, importLegacy } })).to.throw("remove one");
 				});

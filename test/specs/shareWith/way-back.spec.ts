@@ -9,7 +9,7 @@ export = () => {
 	for (const library of LIBRARIES) {
 		describe(`going back to ${library}`, () => {
 			for (const asTransaction of [false, true]) {
-				it(`rules S23 and S24: tears no ${asTransaction ? "transaction" : "trade"}, wherever it crashes [long]`, () => {
+				it(`rules S23 and S24: a ${asTransaction ? "transaction" : "trade"} that crashes at any write is atomic for old servers after reopen [long]`, () => {
 					const seen = new Set<string>();
 					for (let nth = 1; nth <= 5; nth++) {
 						mixed(library, (scene) => {
@@ -45,7 +45,7 @@ export = () => {
 				});
 			}
 
-			it("lets the desk see, message and restore a player who is on an old server", () => {
+			it("the admin CLI can look at, message and restore a player who is on an old server", () => {
 				mixed(library, (scene) => {
 					const { world, old, baton } = scene;
 					const office = new Office(world);
@@ -68,7 +68,7 @@ export = () => {
 				});
 			});
 
-			it("keeps the desk off a record that no game server has shared", () => {
+			it("the admin CLI does not reopen or send to a record that no shareWith driver has loaded", () => {
 				mixed(library, (scene) => {
 					scene.visit(scene.old, "a");
 					const office = new Office(scene.world);
