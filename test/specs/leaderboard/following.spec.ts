@@ -21,7 +21,7 @@ function breakBoard({ world, server }: Arena, fault: Omit<Fault, "service">) {
 }
 
 export = () => {
-	describe("at a shutdown", () => {
+	describe("leaderboards at a shutdown", () => {
 		for (const order of ["removingFirst", "closeFirst", "closeOnly", "interleaved"] as const) {
 			it(`${order}: the scores of 50 players reach three boards`, () => {
 				simulate({ profile: "live" }, (world) => {
@@ -40,7 +40,7 @@ export = () => {
 			});
 		}
 
-		it("two players who left 0.2 s apart are both there", () => {
+		it("the scores of two players who left 0.2 s apart are both written", () => {
 			simulate({ profile: "live" }, (world) => {
 				const arena = new Arena(world);
 				for (const { player, profile } of [arena.join(1), arena.join(2)]) {
@@ -54,7 +54,7 @@ export = () => {
 			});
 		});
 
-		it("a board that is down is named in a warning, and the next visit corrects it without a save", () => {
+		it("a score that cannot be written causes a warning, and is corrected at the player's next join", () => {
 			withArena({}, (arena, world) => {
 				arena.set(arena.join(7).profile, 5).unwrap();
 				breakBoard(arena, { effect: "failBefore" });
@@ -86,7 +86,7 @@ export = () => {
 				["delay", 20],
 				["delay", 180],
 			] as const) {
-				it(`keeps a newer score against an older write: ${effect}, ${seconds} s`, () => {
+				it(`ends with the newer score if an older write has the fault ${effect} (${seconds} s)`, () => {
 					withArena({ weekly }, (arena, world) => {
 						const fault = breakBoard(arena, { effect, seconds, stage: "arrive" });
 						arena.visit(1, 5000);
@@ -97,7 +97,7 @@ export = () => {
 				});
 			}
 
-			it("follows a ban that waits in the record, and its end", () => {
+			it("removes a player whose score a queued message clears, and lists them again after another message", () => {
 				withArena({ weekly }, (arena, world) => {
 					arena.visit(1, 999999);
 					new Arena(world, { weekly }).send(1, BANNED);
@@ -107,7 +107,7 @@ export = () => {
 				});
 			});
 
-			it("follows a ban of a player on the sender's own server, before the next save", () => {
+			it("removes a player on the sender's server whose score a message clears, before the next save", () => {
 				withArena({ weekly }, (arena, world) => {
 					arena.join(1);
 					world.wait(70);
@@ -117,7 +117,7 @@ export = () => {
 				});
 			});
 
-			it("follows a player who spends a gift before the next save", () => {
+			it("shows a score that a message has raised, and lowers it again when the player spends and saves", () => {
 				withArena({ weekly }, (arena, world) => {
 					const { profile } = arena.join(1);
 					world.wait(70);
@@ -132,7 +132,7 @@ export = () => {
 		});
 	}
 
-	it("follows a message that waits for a trade to end", () => {
+	it("a leaderboard shows the effect of a message that had to wait for a trade", () => {
 		withArena({}, (arena, world) => {
 			const [a, b] = [arena.join(1), arena.join(2)];
 			world.wait(70);
@@ -145,7 +145,7 @@ export = () => {
 		});
 	});
 
-	it("follows a trade and a restore [long]", () => {
+	it("a leaderboard is updated after a trade and after restoreAt [long]", () => {
 		withArena({}, (arena, world) => {
 			arena.visit(1, 70);
 			const before = world.cloudTime();
@@ -159,7 +159,7 @@ export = () => {
 		});
 	});
 
-	it("costs a write and a read for a short visit, and nothing for a save with the same score", () => {
+	it("a leaderboard costs one write and one read for a short visit, and nothing for a save with the same score", () => {
 		withArena({}, (arena, world) => {
 			const cost = () =>
 				["SetAsync", "GetAsync"]
@@ -183,7 +183,7 @@ export = () => {
 		});
 	});
 
-	it("reads 30 records a minute at most while a board is down, and catches up afterwards [long]", () => {
+	it("a leaderboard whose writes fail reads at most 30 records a minute, and catches up afterwards [long]", () => {
 		withArena({}, (arena, world) => {
 			const outage = breakBoard(arena, { effect: "failBefore" });
 			for (const user of $range(1, 80)) arena.visit(user, user);
@@ -197,7 +197,7 @@ export = () => {
 		});
 	});
 
-	it("does not hold up a shutdown for a board that can never be written", () => {
+	it("a leaderboard that can never be written warns, and does not delay a shutdown", () => {
 		simulate({}, (world) => {
 			const backend: BackendFactory = (context) =>
 				setmetatable({ name: "Own" }, { __index: memoryBackend()(context) as never }) as Backend;
@@ -210,7 +210,7 @@ export = () => {
 		});
 	});
 
-	it("stops correcting for a function that never gives the same number", () => {
+	it("a leaderboard stops rewriting a score after six requests if its function returns a new number each time", () => {
 		withArena({}, (arena, world) => {
 			let calls = 0;
 			leaderboard(arena.driver, "Calls", () => ++calls);

@@ -33,7 +33,7 @@ export = () => {
 			});
 		});
 
-		it("top is read once a minute", () => {
+		it("caches the result of top for a minute", () => {
 			withArena({}, (arena, world) => {
 				arena.visit(7, 3);
 				arena.places();
@@ -50,7 +50,7 @@ export = () => {
 			});
 		});
 
-		it("a weekly one begins anew, and last week's can still be read [long]", () => {
+		it("with weekly starts empty each week, and top can still read the previous week [long]", () => {
 			withArena({ weekly: true }, (arena, world) => {
 				arena.visit(7, 9);
 				arena.visit(8, 5);
@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("a user who is erased is taken off", () => {
+		it("removes a user who is erased", () => {
 			withArena({ weekly: true }, (arena, world) => {
 				arena.visit(7, 9);
 				arena.run(() => arena.driver.erase(7)).unwrap();
@@ -76,7 +76,7 @@ export = () => {
 			["Roblox", true],
 			["another server", false],
 		] as const) {
-			it(`${by} erases somebody who plays, and nothing comes back (${weekly ? "weekly" : "all time"})`, () => {
+			it(`does not list an online player again after ${by} has erased them (${weekly ? "weekly" : "all time"})`, () => {
 				withArena({ weekly }, (arena, world) => {
 					const elsewhere = new Arena(world, { weekly });
 					const { profile } = arena.join(7);
@@ -101,7 +101,7 @@ export = () => {
 			});
 		}
 
-		it("a store that fails is tried again, with one warning", () => {
+		it("retries failed writes until an outage ends, and warns once", () => {
 			withArena({}, (arena, world) => {
 				const fault = {
 					service: "DataStore",
@@ -118,7 +118,7 @@ export = () => {
 			});
 		});
 
-		it("a score that another server has written meanwhile is written over", () => {
+		it("rewrites a returning player's earlier score if another server has changed it in between", () => {
 			simulate({ startTime: SUNDAY }, (world) => {
 				const [a, b] = [new Arena(world), new Arena(world)];
 				const stay = (at: Arena, coins: number) => {
@@ -137,7 +137,7 @@ export = () => {
 			});
 		});
 
-		it("a weekly one ranks whoever plays on over the end of the week with the same number [long]", () => {
+		it("with weekly lists a player in the new week who stays online with an unchanged score [long]", () => {
 			simulate({ startTime: SUNDAY }, (world) => {
 				const a = new Arena(world, { weekly: true });
 				const { profile } = a.join(7);
@@ -152,7 +152,7 @@ export = () => {
 			});
 		});
 
-		it("a score that is still on its way is followed by the last one", () => {
+		it("ends with the latest score if that changes back while a slow write is in flight", () => {
 			simulate({ startTime: SUNDAY }, (world) => {
 				const a = new Arena(world);
 				const { player, profile } = a.join(7);
@@ -177,7 +177,7 @@ export = () => {
 			});
 		});
 
-		it("a write that hangs holds up no other, and is made again", () => {
+		it("retries a write that hangs, and still writes other players' scores", () => {
 			simulate({ startTime: SUNDAY }, (world) => {
 				const a = new Arena(world);
 				world.faults.add({ service: "DataStore", store: "Coins", op: "SetAsync", effect: "hang", count: 1 });
@@ -193,7 +193,7 @@ export = () => {
 			});
 		});
 
-		it("a read that hangs is answered with an error, and the next one is made", () => {
+		it("returns from top even if its read hangs, and so does the next call", () => {
 			simulate({ startTime: SUNDAY }, (world) => {
 				const a = new Arena(world);
 				world.faults.add({
@@ -211,7 +211,7 @@ export = () => {
 			});
 		});
 
-		it("refuses what makes no sense", () => {
+		it("throws for an empty name, a count over 100, or weeksAgo without weekly", () => {
 			withArena({}, ({ driver, board }) => {
 				thrownBy(() => leaderboard(driver, "", () => 1), "the name of a leaderboard");
 				thrownBy(() => board.top(101), "a count from 1 to 100");

@@ -12,7 +12,7 @@ const WEEK_SECONDS = 604_800;
 export = () => {
 	for (const weekly of [false, true]) {
 		describe(weekly ? "weekly" : "all time", () => {
-			it("ranks negative and huge scores, both ways", () => {
+			it("a leaderboard ranks negative and huge scores correctly, in descending and ascending order", () => {
 				withArena({ weekly }, (arena, world) => {
 					SCORES.forEach((score, index) => arena.visit(index + 1, score));
 					arena.visit(99, BANNED);
@@ -23,7 +23,7 @@ export = () => {
 				});
 			});
 
-			it("shares its store with the earlier release", () => {
+			it("a leaderboard shows the same scores on Baton version 70559e7 and the current one", () => {
 				withArena({ weekly }, (arena, world) => {
 					const old = new Arena(world, { weekly }, { release: "70559e7" });
 					const largest = weekly ? 2 ** 40 - 1 : 2 ** 53;
@@ -43,7 +43,7 @@ export = () => {
 				memoryBackend: { driver: { backend: memoryBackend() } },
 			};
 			for (const [name, setup] of pairs(apart)) {
-				it(`with ${name}, the board works and leaves the live one alone`, () => {
+				it(`with ${name}, a leaderboard works without reading or changing the live one`, () => {
 					withArena({ weekly }, (live, world) => {
 						live.visit(1, 50);
 						const test = new Arena(world, { weekly }, setup);
@@ -63,8 +63,8 @@ export = () => {
 		});
 	}
 
-	describe("the end of a week", () => {
-		it("keeps last week's winner who has no score on Monday, until an erasure [long]", () => {
+	describe("a weekly leaderboard at the end of a week", () => {
+		it("keeps last week's entry of a player who has no score in the new week, until that player is erased [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				arena.visit(1, 900);
 				world.wait(3600);
@@ -76,7 +76,7 @@ export = () => {
 			});
 		});
 
-		it("ends the cached lists [long]", () => {
+		it("discards the cached results of top [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				arena.visit(1, 900);
 				world.wait(3590 - world.now());
@@ -86,7 +86,7 @@ export = () => {
 			});
 		});
 
-		it("counts what players have earned and not saved, and nothing that comes after [long]", () => {
+		it("counts online players' unsaved scores for the old week, and later changes for the new one [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				world.wait(3400);
 				const profiles = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10].map((user) => arena.join(user).profile);
@@ -106,7 +106,7 @@ export = () => {
 			});
 		});
 
-		it("keeps a score in its week when the write gets through only on Monday [long]", () => {
+		it("counts a score for the old week even if its write succeeds only in the new one [long]", () => {
 			withArena(WEEKLY, (arena, world) => {
 				world.wait(3580);
 				world.faults.add({ service: "DataStore", op: "SetAsync", effect: "failBefore", until: 3630 });
@@ -116,7 +116,7 @@ export = () => {
 			});
 		});
 
-		it("does not list an absent winner for a prize, also when the store is in use again", () => {
+		it("does not list an offline player who only receives a message in a later week", () => {
 			withArena(WEEKLY, (arena, world) => {
 				arena.visit(1, 1e308);
 				arena.server.shutdown();
@@ -132,7 +132,7 @@ export = () => {
 		});
 	});
 
-	it("top gives its last list while it is throttled, and asks once a minute", () => {
+	it("top returns its last list while reads are throttled, and retries once a minute", () => {
 		withArena({}, (arena, world) => {
 			arena.visit(1, 5);
 			arena.places();
@@ -154,7 +154,7 @@ export = () => {
 		});
 	});
 
-	it("warns of unknown options, foreign keys and functions that fail; other boards go on", () => {
+	it("a leaderboard warns about unknown options, foreign keys and failing score functions, and other boards keep working", () => {
 		withArena({ weakly: true } as never, (arena, world) => {
 			world.dataStores.orderedValues("Coins", "global").set("123", 1000);
 			leaderboard(arena.driver, "Throws", () => error("no such field"));

@@ -36,8 +36,8 @@ function crashOnSunday(arena: Arena, world: World): void {
 }
 
 export = () => {
-	describe("a weekly board after a crash", () => {
-		it("gives last week what the player had not saved, at a rejoin after midnight", () => {
+	describe("a weekly leaderboard after a crash", () => {
+		it("counts recovered changes for the old week if the player rejoins in the new one", () => {
 			before(330, (arena, world) => {
 				crashOnSunday(arena, world);
 				waitUntil(world, 10);
@@ -53,7 +53,7 @@ export = () => {
 			[60, "7: 290 | "],
 			[7200, " | 7: 290"],
 		] as const) {
-			it(`lists a player of the first minute by the sweep, ${start} s before midnight [long]`, () => {
+			it(`lists a score recovered in the background in the right week, if the player joined ${start} s before the week's end [long]`, () => {
 				before(start, (arena, world) => {
 					const { profile } = arena.join(7);
 					world.wait(20);
@@ -70,7 +70,7 @@ export = () => {
 			[-20, " | "],
 			[5, "7: 290 | "],
 		] as const) {
-			it(`counts a ban for last week only if it was sent then: ${sent} s past midnight`, () => {
+			it(`applies a score-clearing message to the old week only if it was sent in that week (${sent} s past its end)`, () => {
 				before(330, (arena, world) => {
 					const other = new Arena(world, WEEKLY);
 					crashOnSunday(arena, world);
@@ -83,7 +83,7 @@ export = () => {
 			});
 		}
 
-		it("keeps the final scores that were not written yet, although the game has reset the data [long]", () => {
+		it("recovers the old week's unwritten final scores, although the game has already reset the data [long]", () => {
 			before(100, (arena, world) => {
 				const users = [1, 2, 3, 4, 5, 6];
 				const profiles = users.map((user) => arena.join(user).profile);
@@ -99,7 +99,7 @@ export = () => {
 			});
 		});
 
-		it("lists nobody whose record was only loaded by the game's code", () => {
+		it("does not list a profile that was opened with driver.load instead of by a join", () => {
 			before(330, (arena, world) => {
 				const profile = arena.load();
 				waitUntil(world, -40);
@@ -112,7 +112,7 @@ export = () => {
 			});
 		});
 
-		it("migrates the data once, although the board reads them first and the migration works in place", () => {
+		it("does not cause a migration that mutates its argument to be applied twice", () => {
 			before(330, (arena, world) => {
 				crashOnSunday(arena, world);
 				waitUntil(world, 10);
@@ -126,7 +126,7 @@ export = () => {
 		});
 
 		for (const release of LATER_RELEASES) {
-			it(`leaves a tail that ${release} recovers`, () => {
+			it(`leaves a log from which version ${release} can recover the player's changes`, () => {
 				before(330, (arena, world) => {
 					const old = new Arena(world, WEEKLY, { release });
 					crashOnSunday(arena, world);
@@ -136,8 +136,8 @@ export = () => {
 		}
 	});
 
-	describe("the end of a week", () => {
-		it("spreads the final scores of 40 players over a minute [long]", () => {
+	describe("a weekly leaderboard at the end of a week", () => {
+		it("spreads the writes of 40 players' final scores over a minute [long]", () => {
 			before(100, (arena, world) => {
 				const profiles = new Array<ReturnType<Arena["load"]>>();
 				for (const user of $range(1, 40)) profiles.push(arena.join(user).profile);

@@ -5,7 +5,7 @@ import { Coins, SETTLE_SECONDS, USER } from "../game";
 import { Post } from "../message/post";
 
 export = () => {
-	it("a server of 70559e7 plays an imported and restored record, and applies a message once despite repeated hints", () => {
+	it("version 70559e7 loads an imported and restored record, and applies a message once despite repeated notifications", () => {
 		simulate({}, (world) => {
 			world.store("Main").set(`${USER}`, { coins: 70 });
 			const today = new Post(world, { driver: { importLegacy: fromDataStore2("Main", (old) => old as Coins) } });

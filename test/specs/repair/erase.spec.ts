@@ -6,7 +6,7 @@ import { Coins, Game, KEY, play, playWith, STORE, USER } from "../game";
 import { KEY_A, open, reload, theJournal } from "../trade/market";
 
 export = () => {
-	it("erase reaches a user's save slots, and nobody else's", () => {
+	it("erase also removes keys that extend the user's key and are tagged with only that user, such as save slots", () => {
 		play((lobby, world) => {
 			for (const [key, userIds] of [
 				["Player_1", [1]],
@@ -38,7 +38,7 @@ export = () => {
 		});
 	});
 
-	it("erase makes two list requests however many trades there were, and finds the record's journal", () => {
+	it("erase clears the user's data from a crashed trade's journal with two list requests, despite 5,000 past trades", () => {
 		open((market, world) => {
 			const store = world.store(STORE);
 			for (let past = 0; past < 5000; past++) {
@@ -56,7 +56,7 @@ export = () => {
 		});
 	});
 
-	it("a sweep removes the copy of an erased user from a journal that the partner still needs", () => {
+	it("the admin CLI's sweep removes an erased user's data from a journal that the partner still needs", () => {
 		open((market, world) => {
 			market.atWrite(4, "crashAfter");
 			market.begin();
@@ -70,7 +70,7 @@ export = () => {
 	});
 
 	for (const how of ["before the first join", "in the game", "at the desk"]) {
-		it(`a user who is erased ${how} is not imported again`, () => {
+		it(`a user who is erased ${how === "at the desk" ? "with the admin CLI" : how} is not imported from DataStore2 again`, () => {
 			simulate({}, (world) => {
 				world.store("Main").set(`${USER}`, { coins: 70 });
 				const importLegacy = fromDataStore2("Main", (old) => old as Coins);

@@ -27,7 +27,7 @@ export = () => {
 			["Lapis", { data: own, migrationVersion: 0 }, fromLapis(asIs, options)],
 			["DataStore2", own, fromDataStore2(STORE, asIs, options)],
 		] as const) {
-			it(where, () => {
+			it(`if its id was recorded in ${where}`, () => {
 				moving(old, { importLegacy }, (shop) => {
 					shop.join();
 					same(`${shop.answer()} ${shop.coins()}`, "granted 100", "the old purchase");
@@ -36,7 +36,7 @@ export = () => {
 			});
 		}
 
-		it("ids that are no list refuse the record", () => {
+		it("the load fails if purchaseIds does not return a list of strings", () => {
 			const importLegacy = fromProfileStore(asIs, options);
 			moving(profileOf({ bought: { P1: true } }), { importLegacy }, (shop) => {
 				expectText(failureOf(shop.tryLoad()).message, "a list of strings");
@@ -44,7 +44,7 @@ export = () => {
 		});
 	});
 
-	it("meta tags reach convert, and stay in the record", () => {
+	it("fromProfileStore passes the meta tags to convert, and keeps them in the record", () => {
 		const importLegacy = fromProfileStore((_data, _messages, { metaTags }) => ({ coins: metaTags.n as number }));
 		moving(profileOf({}, { n: 4 }), { importLegacy }, (shop) => {
 			shop.release(shop.load()).unwrap();
@@ -53,7 +53,7 @@ export = () => {
 		});
 	});
 
-	it("the key's metadata reach importLegacy whichever call imports, and stay", () => {
+	it("importLegacy receives the key's metadata in a load, send, flush or peek, and the metadata is kept", () => {
 		const importLegacy = fromLapis((_data, _version, { metadata }) => metadata as Coins);
 		playWith({ driver: { importLegacy }, attach: false }, (lobby, world) => {
 			const { driver } = lobby;
@@ -78,7 +78,7 @@ export = () => {
 		});
 	});
 
-	it("defaults are filled before the check", () => {
+	it("an import adds missing defaults before it runs the check", () => {
 		const defaults = { coins: 0, gems: 0 };
 		moving(profileOf({ coins: 70 }), { defaults, check: (data) => "gems" in (data as object) }, (shop) => {
 			same(textOf(shop.join().profile.data), textOf({ coins: 70, gems: 0 }), "the data");
@@ -96,7 +96,7 @@ export = () => {
 			{ migrateImports: false, coins: 0 },
 			{ coins: 0 },
 		]) {
-			it(`${migrateImports}: 70 gold become ${coins} coins, once`, () => {
+			it(`set to ${migrateImports} runs the migrations that it selects once, turning 70 imported gold into ${coins} coins`, () => {
 				moving(profileOf({ gold: 70 }), { migrations, migrateImports }, (shop) => {
 					shop.release(shop.load()).unwrap();
 					same(shop.load().data.coins, coins, "coins");
@@ -105,7 +105,7 @@ export = () => {
 			});
 		}
 
-		it("a migration that fails leaves the old record, and an unknown name throws", () => {
+		it("leaves the old record unchanged if a migration throws, and rejects an unknown migration name", () => {
 			moving(profileOf({}), { migrations, migrateImports: true }, (shop) => {
 				expectText(failureOf(shop.tryLoad()).message, '"double" threw');
 				same(textOf(shop.record()), textOf(profileOf({})), "the record");
@@ -113,7 +113,7 @@ export = () => {
 			});
 		});
 
-		it("a record without data or messages is a new player, whom no migration touches", () => {
+		it("runs no migration on an old record without data or messages, which gets the starter data", () => {
 			moving({ GlobalUpdates: [1, []] }, { migrations, migrateImports: true, starter: { coins: 9 } }, (shop) => {
 				same(shop.join().profile.data.coins, 9, "coins");
 			});
@@ -131,7 +131,7 @@ export = () => {
 		[9, true, "roblox"],
 		[9, false, 0],
 	] as const) {
-		it(`DataStore2 lists ${listed} saves, of which ${hasFirst ? "the first" : "none"} is left: ${outcome}`, () => {
+		it(`if DataStore2 lists ${listed} backups and ${hasFirst ? "only the first" : "none"} exists, the load ${outcome === "roblox" ? "fails" : `gets ${outcome} coins`}`, () => {
 			playWith({ driver: { importLegacy: fromDataStore2("Main", asIs) } }, (lobby, world) => {
 				for (let nth = 1; nth <= listed; nth++)
 					world.dataStores.orderedValues("Main/7", "global").set(`${nth}`, nth);
@@ -142,7 +142,7 @@ export = () => {
 		});
 	}
 
-	it("each failed load is in the output with key, cause and fitting advice", () => {
+	it("each load whose convert throws warns with the key, the error and advice to correct that function", () => {
 		moving(profileOf({}), { importLegacy: fromProfileStore<Coins>(() => error("no hotbar")) }, (shop) => {
 			shop.arrive();
 			shop.tryLoad();

@@ -6,10 +6,10 @@ import { Coins, KEY, recordOf, SETTLE_SECONDS, STORE, USER } from "../game";
 import { Post, withPosts } from "../message/post";
 
 export = () => {
-	describe("a message mends data that fail the check", () => {
+	describe("a message can repair stored data that fails the check", () => {
 		const driver = { check: (data: unknown) => (data as Coins).coins >= 0 };
 
-		it("of an absent player, with those that could not", () => {
+		it("for an offline player, and earlier messages that had to wait are then applied too", () => {
 			simulate({}, (world) => {
 				const post = new Post(world, { driver });
 				world.store(STORE).set(KEY, recordOf(-5));
@@ -19,7 +19,7 @@ export = () => {
 		});
 
 		for (const ending of ["shutdown", "crash"] as const) {
-			it(`at the next join, and counts once after a ${ending}`, () => {
+			it(`at the next join, and is not applied again after a ${ending}`, () => {
 				simulate({}, (world) => {
 					const [post, other] = [new Post(world, { driver }), new Post(world, { driver })];
 					world.store(STORE).set(KEY, recordOf(-5));
@@ -40,7 +40,7 @@ export = () => {
 		["crashAfter", 9],
 		["crashBefore", 5],
 	] as const) {
-		it(`a payment's sender has a ${effect} its commit: peek and onReady show ${coins} coins, for good`, () => {
+		it(`if a sender crashes at its transaction's commit (${effect}), peek, the join and the release all show ${coins} coins`, () => {
 			withPosts({}, ([here, there], world) => {
 				const { profile } = here.join(1);
 				world.store(STORE).set(KEY, recordOf(5));
@@ -57,9 +57,9 @@ export = () => {
 		});
 	}
 
-	describe("a hint", () => {
+	describe("the notification to a player's server", () => {
 		for (const what of ["message", "awaited message", "erasure"]) {
-			it(`of ${what}s is repeated after a loss`, () => {
+			it(`about ${what}s is sent again if MessagingService drops it`, () => {
 				withPosts({}, ([here, there], world) => {
 					world.wait(SETTLE_SECONDS);
 					const { profile } = there.join();
@@ -75,7 +75,7 @@ export = () => {
 			});
 		}
 
-		it("that arrives costs one acknowledgement, and is not repeated", () => {
+		it("is published once and acknowledged once if it arrives", () => {
 			withPosts({}, ([here, there], world) => {
 				world.wait(SETTLE_SECONDS);
 				there.join();

@@ -32,14 +32,14 @@ export = () => {
 		["in the game", inGame],
 		["at the desk", atDesk],
 	] as const) {
-		describe(`a restore ${where}`, () => {
+		describe(`a restore ${where === "at the desk" ? "with the admin CLI" : where}`, () => {
 			for (const [what, today] of [
 				["went through a migration that was taken back", recordWith({ gold: 1 }, ["rename"])],
 				["fail the check", recordOf(-5)],
 				["are a stray number", 0],
 				["have lost their Meta", { Data: { coins: 1 } }],
 			] as const) {
-				it(`works if today's data ${what}`, () => {
+				it(`works if the current data ${what}`, () => {
 					simulate({}, (world) => {
 						restore(world, USER, history(world, recordOf(70), today)).unwrap();
 						same(new Game(world, { driver }).attach().join().profile.data.coins, 70, "coins");
@@ -48,7 +48,7 @@ export = () => {
 			}
 
 			for (const cameBack of [[], [2], [1, 2]]) {
-				it(`keeps a trade whole after a crash at each write, with ${cameBack.size()} players back since`, () => {
+				it(`keeps a trade atomic that had crashed at any write, if ${cameBack.size()} of its players have loaded since`, () => {
 					for (let nth = 1; nth <= 6; nth++) {
 						open((market, world) => {
 							market.atWrite(nth, "crashAfter");
@@ -65,7 +65,7 @@ export = () => {
 				});
 			}
 
-			it("refuses a trade whose journal is lost, and names it", () => {
+			it("returns unresolved_transaction, with the journal's key, if the old version's trade has lost its journal", () => {
 				simulate({}, (world) => {
 					const Meta = { Turn: 1, Migrations: [], PendingTransaction: { Key: "CKTxn_a", Token: "t1" } };
 					const cause = failureOf(restore(world, USER, history(world, recordOf(1, { Meta }), recordOf(2))));
@@ -75,7 +75,7 @@ export = () => {
 				});
 			});
 
-			it("goes by a transaction's first marker, though it was removed and a late reader wrote another", () => {
+			it("uses a transaction's original outcome, even if its marker was deleted and later recreated as aborted", () => {
 				simulate({}, (world) => {
 					const Pending = { Id: "t", Data: { coins: 9 }, Migrations: [], JobId: "j" };
 					const Inbox = ["t", "never"].map((Tx) => ({ Id: `1~${Tx}`, Name: "grant", Value: 100, Tx }));
@@ -105,7 +105,7 @@ export = () => {
 		});
 	});
 
-	it("restoreAt respects the lock of a server with a newer format, and asks for it", () => {
+	it("restoreAt returns profile_locked if a server with newer migrations has the lock, and succeeds with waitForLock", () => {
 		simulate({}, (world) => {
 			const moment = history(world, recordOf(70), recordOf(80));
 			const migrations = [{ name: "bad", migrate: () => ({ coins: 0 }) }];
@@ -118,7 +118,7 @@ export = () => {
 		});
 	});
 
-	it("a game that has taken a migration back restores its players from onLoadFailed", () => {
+	it("a game that has removed a migration can restore outdated players from onLoadFailed", () => {
 		simulate({}, (world) => {
 			const moment = history(world, recordOf(70), recordWith({}, ["bad"]));
 			const lobby = new Game(world).attach();
@@ -128,7 +128,7 @@ export = () => {
 		});
 	});
 
-	it("a restore that has failed does not land after the next session", () => {
+	it("a failed restoreAt whose write arrives late does not overwrite a later session's data", () => {
 		simulate({}, (world) => {
 			const moment = history(world, recordOf(70), recordOf(80));
 			const [tool, lobby] = [new Game(world), new Game(world)];

@@ -12,8 +12,8 @@ const driver = { defaults: { coins: 0, weapons: {} }, starter: { weapons: STICK 
 const disarm = ({ coins }: { readonly coins: number }): Armory => ({ coins, weapons: {} });
 
 export = () => {
-	describe("starter", () => {
-		it("is given once: what a player gives away stays away", () => {
+	describe("the driver's starter data", () => {
+		it("is given only once, so an item that a player gives away does not return at the next load", () => {
 			playWith<Armory>({ driver }, (lobby) => {
 				const friend = lobby.load("friend");
 				for (let visit = 1; visit <= 3; visit++) {
@@ -32,7 +32,7 @@ export = () => {
 			});
 		});
 
-		it("is in a record that a message or a lockless write makes, and in no old or imported one", () => {
+		it("is added to a record that a message or flush creates, but not to an existing or imported one", () => {
 			const importLegacy = (coins: unknown) => ({ coins }) as Armory;
 			playWith<Armory>({ driver: { ...driver, importLegacy }, attach: false }, (lobby, world) => {
 				const gift = lobby.driver.message<number>("gift", (data, coins) => ({ ...data, coins }));
@@ -48,7 +48,7 @@ export = () => {
 			});
 		});
 
-		it("is checked when the driver is made", () => {
+		it("makes the constructor throw if it is unstorable or fails the check", () => {
 			playWith<Armory>({ driver }, (_, world) => {
 				thrownBy(
 					() => new Game(world, { driver: { starter: { coins: 0 / 0 } } }),
@@ -61,7 +61,7 @@ export = () => {
 		});
 	});
 
-	describe("removing what defaults bring back warns once, on a live server", () => {
+	describe("a live server warns once if a field that the defaults would restore is removed through", () => {
 		const ways: Record<string, (driver: Game<Armory>["driver"], key: string) => { unwrap(): unknown }> = {
 			update: (own, key) => own.load(key).unwrap().update(disarm),
 			edit: (own, key) =>

@@ -40,7 +40,7 @@ function withTeams(body: (scene: Scene) => void, server?: ServerOptions): void {
 
 export = () => {
 	// docs/internals/benchmarks.md has these figures.
-	it("with 50 players, a change is picked, patched and sent once", () =>
+	it("replicating to everybody runs pick once and makes one remote call per change, even with 50 players", () =>
 		withTeams(({ lobby, world, network, picks, equip }) => {
 			const players = new Array<number>(50, 0).map((_, index) => lobby.server.join(index + 1));
 			for (const player of players) lobby.profile(player);
@@ -64,7 +64,7 @@ export = () => {
 			same((galleries[0].of(players[1]).get() as Partial<Data>).secret, undefined, "the secret");
 		}));
 
-	it("a client gets nothing until it asks, and then everybody's newest view", () =>
+	it("a client receives no data replicated to everybody until it subscribes, and then gets every player's latest", () =>
 		withTeams(({ lobby, world, network, picks, equip }) => {
 			const [ann, bob, cid] = [1, 2, 3].map((user) => lobby.join(user).player);
 			equip(ann, "Rex");
@@ -84,7 +84,7 @@ export = () => {
 			}
 		}));
 
-	it("a missed patch brings snapshots to that client alone, once in 5 s", () =>
+	it("a client that misses a patch gets one set of snapshots however often it asks in 5 s, and other clients get none", () =>
 		withTeams(({ lobby, world, network, equip }) => {
 			const [ann, bob] = [1, 2].map((user) => lobby.join(user).player);
 			network.watch(ann);
@@ -102,7 +102,7 @@ export = () => {
 			same(`${own.got.size() - before} ${other.got.size() - others}`, "2 0", "further events");
 		}));
 
-	it("a client that has missed a newcomer's snapshot asks for it", () =>
+	it("a client that has missed a new player's snapshot requests it at the next patch", () =>
 		withTeams(({ lobby, world, network, equip }) => {
 			const { player: bob } = lobby.join(2);
 			const gallery = network.watch(bob);
@@ -132,7 +132,7 @@ export = () => {
 			same(network.calls, calls, "events after the snapshot");
 		}));
 
-	it("the replica of a player who has left keeps its data, and is forgotten", () =>
+	it("the replica of a player who has left keeps its last data, and a rejoin gets a new replica", () =>
 		withTeams(({ lobby, world, network, equip }) => {
 			const [ann, bob] = [1, 2].map((user) => lobby.join(user).player);
 			const gallery = network.watch(bob);
@@ -152,7 +152,7 @@ export = () => {
 			thrownBy(() => gallery.of(1 as never), "needs a Player");
 		}));
 
-	it("Studio warns of a large or a busy view", () => {
+	it("Studio warns if data replicated to everybody is large or changes very often", () => {
 		for (const [isStudio, pet, changes, wanted] of [
 			[true, "x".rep(11_000), 1, 1],
 			[true, "x", 150, 1],
@@ -171,7 +171,7 @@ export = () => {
 		}
 	});
 
-	it("needs a name, and one of two audiences", () =>
+	it('replicate throws if to is "everybody" without a name, or is neither "owner" nor "everybody"', () =>
 		withTeams(({ lobby: { driver } }) => {
 			thrownBy(() => replicate(driver, (data) => data, { to: "everybody" }), 'needs the option "name"');
 			thrownBy(

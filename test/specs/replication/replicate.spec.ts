@@ -40,7 +40,7 @@ function edit(lobby: Game<Data>, profile: Profile<Data>, change: (data: Draft<Da
 }
 
 export = () => {
-	it("sends a snapshot, then one patch for all changes of a frame; removing one of 166 pets takes under 100 bytes", () => {
+	it("replicate sends a snapshot, and then one patch per frame that contains only the changes", () => {
 		withNetwork((lobby, network) => {
 			const { profile, replica, wire } = enter(lobby.attach(), network);
 			const before = replica.get()!;
@@ -57,7 +57,7 @@ export = () => {
 		});
 	});
 
-	it("a picked number that turns into NaN and back, and a field that goes and comes, reach the client", () => {
+	it("a replica follows a number that becomes NaN and back, and a field that is removed and added again", () => {
 		const pick = ({ coins, pets }: Data) =>
 			({ coins: coins === 2 ? 0 / 0 : coins, pets: coins === 4 ? undefined : pets }) as Shown;
 		withNetwork((lobby, network) => {
@@ -74,7 +74,7 @@ export = () => {
 		}, pick);
 	});
 
-	it("sends nothing outside pick and nothing of another player, whatever a request holds", () => {
+	it("a client never receives fields outside pick or another player's data, whatever it sends", () => {
 		withNetwork((lobby, network) => {
 			const [ann, bob] = [enter(lobby.attach(), network), enter(lobby, network, 2)];
 			edit(lobby, ann.profile, (data) => data.secret++);
@@ -87,7 +87,7 @@ export = () => {
 		});
 	});
 
-	it("a client that asks all the time gets a snapshot every 5 s, and patches meanwhile", () => {
+	it("a client that spams snapshot requests gets one snapshot every 5 s, and patches in between", () => {
 		withNetwork((lobby, network) => {
 			const { profile, replica, wire } = enter(lobby.attach(), network);
 			const last = lobby.world.now() + 17;
@@ -100,7 +100,7 @@ export = () => {
 		});
 	});
 
-	it("after a gap the client keeps its data until a new snapshot comes", () => {
+	it("a client that misses a patch keeps its old data until a new snapshot arrives", () => {
 		withNetwork((lobby, network) => {
 			const { profile, replica, wire } = enter(lobby.attach(), network);
 			wire.isLosing = true;
@@ -113,7 +113,7 @@ export = () => {
 		});
 	});
 
-	it("server and client may both start late, and observers hear the first data and each change", () => {
+	it("replication can start after the join, and observers receive the initial data and each change", () => {
 		playWith<Data>({ driver: { defaults } }, (lobby, world) => {
 			const { player, profile } = lobby.join();
 			const network = new Network(lobby, shownOf);
@@ -135,7 +135,7 @@ export = () => {
 	});
 
 	for (const leavesFirst of [true, false]) {
-		it(`a rejoin ${leavesFirst ? "after" : "before"} the old Player has left moves on to the new one`, () => {
+		it(`replication switches to the new Player if a user rejoins ${leavesFirst ? "after" : "before"} the old one has left`, () => {
 			withNetwork((lobby, network) => {
 				const old = enter(lobby.attach(), network);
 				if (leavesFirst) lobby.server.leave(old.player);
@@ -152,7 +152,7 @@ export = () => {
 		});
 	}
 
-	it("follows a trade, a message, and a teleport that fails", () => {
+	it("a replica stays current through reacquire, a trade and a message", () => {
 		withNetwork((lobby, network) => {
 			const gift = lobby.driver.message(
 				"gift",
@@ -175,7 +175,7 @@ export = () => {
 		});
 	});
 
-	it("a pick that fails warns once and sends nothing, and one that works again catches up", () => {
+	it("a failing pick sends nothing and warns once per cause, and the replica catches up when it works again", () => {
 		const faults = [() => error("no luck"), () => coroutine.yield(), () => 5, () => setmetatable({}, {})];
 		const own = { coins: 0, pets: [] };
 		const pick = ({ coins, secret }: Data): Shown => {
@@ -194,7 +194,7 @@ export = () => {
 		}, pick);
 	});
 
-	it("a pick that throws or yields for some players holds back nobody else of that frame", () => {
+	it("a pick that throws or yields for some players does not block other players' updates in that frame", () => {
 		const pick = ({ coins, pets, secret }: Data): Shown => {
 			if (secret === 1) error("no view", 0);
 			if (secret === 2) coroutine.yield();
@@ -220,7 +220,7 @@ export = () => {
 		}, pick);
 	});
 
-	it("a pick may return the same table of its own each time", () => {
+	it("a replica stays current if pick mutates and returns the same table each time", () => {
 		const own = { coins: 0, pets: defaults.pets };
 		const pick = ({ coins, pets }: Data): Shown => {
 			[own.coins, own.pets] = [coins, pets];
@@ -235,7 +235,7 @@ export = () => {
 		}, pick);
 	});
 
-	it("NaN and infinity arrive, and count as no change while they stay", () => {
+	it("NaN and infinity are replicated, and are not sent again while unchanged", () => {
 		const pick = ({ coins, secret }: Data) => ({ coins, ratio: secret / secret, ends: [1 / secret, -1 / secret] });
 		playWith<Data>({ driver: { defaults } }, (lobby, world) => {
 			const { player, profile } = lobby.join();
@@ -256,7 +256,7 @@ export = () => {
 		});
 	});
 
-	it("any other value that no store takes is left out with a warning, and the rest arrives", () => {
+	it("replicate leaves out unstorable values such as functions and cycles with a warning, and sends the rest", () => {
 		const loop: Record<string, unknown> = { name: "loop" };
 		loop.next = loop;
 		const odd = {
@@ -280,7 +280,7 @@ export = () => {
 	});
 
 	for (const name of ["rpg", "farm", "tycoonBuffer"] as const) {
-		it(`the client equals the server through play of ${name}`, () => {
+		it(`a replica equals the server's data after every action of the ${name} workload`, () => {
 			const [random, { start, actions }] = [new SeededRandom(1), workloads[name]];
 			playWith<object>({ driver: { defaults: start(random) } }, (lobby, world) => {
 				const { player, profile } = lobby.join();
@@ -295,7 +295,7 @@ export = () => {
 		});
 	}
 
-	it("replicate and leaderstats refuse wrong arguments at the game's line", () => {
+	it("replicate and leaderstats throw for invalid arguments, with the calling script's location", () => {
 		withNetwork(({ driver }) => {
 			const refuses = (call: () => void, part: string) => thrownBy(call, "replicate.spec", part);
 			refuses(() => replicate({} as never, () => []), "must be a DataDriver");
