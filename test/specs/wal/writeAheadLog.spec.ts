@@ -363,9 +363,9 @@ export = () => {
 	});
 
 	for (const [title, seconds, isSlow] of [
-		["a lock of a server that crashed minutes ago is taken with its tail", 300, false],
-		["a lock that is old by age is taken with its tail", 900, false],
-		["the same where MemoryStore answers too late for a proof", 900, true],
+		["a join recovers the logged changes of a server that crashed five minutes ago", 300, false],
+		["a join that takes an expired lock recovers its logged changes", 900, false],
+		["a join that takes an expired lock recovers its logged changes even if MemoryStore is slow", 900, true],
 	] as const) {
 		it(title, () => {
 			play((first, world) => {
