@@ -2,7 +2,7 @@ import { Draft, editing, leaderstats, Profile, replicate, trade } from "../../..
 import { sameData } from "../../../src/util/sameData";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { workloads } from "../../../scenarios/cases/workloads";
-import { holds, must, same, thrownBy } from "../assertions";
+import { expectText, holds, must, same, thrownBy } from "../assertions";
 import { listOf } from "../data/shapes";
 import { Game, playWith } from "../game";
 import { Network } from "./network";
@@ -214,8 +214,7 @@ export = () => {
 				return all.map(({ replica }) => replica.get()!.coins).join(" ");
 			};
 			same(play([1, 0, 2, 0]), "0 1 0 1", "the coins beside failures");
-			holds(lobby.server.warnings.join("\n"), "pick failed: no view");
-			holds(lobby.server.warnings.join("\n"), "pick failed: it yielded");
+			expectText(lobby.server.warnings.join("\n"), "pick failed: no view", "pick failed: it yielded");
 			same(play([0, 0, 0, 0]), "2 2 2 2", "the coins afterwards");
 		}, pick);
 	});
