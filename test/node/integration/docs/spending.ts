@@ -164,8 +164,6 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/editing.md", has: /"steps"/ },
 	{ page: "docs/recipes.md", has: /SHARES/ },
 	{ page: "docs/support.md", has: /bannedUntil/ },
-	// Only defines a message, which the admin CLI sends.
-	{ page: "docs/admin-cli.md", has: /"grant"/ },
 	// A counter in a form that needs Flamework. A spec of the recipes plays it.
 	{ page: "docs/recipes.md", has: /VisitCounter/ },
 ];
