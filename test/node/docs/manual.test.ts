@@ -82,14 +82,15 @@ void test("the reference is up to date, and has every call of the kit", () => {
 			read(page).replaceAll("\r\n", "\n") === referencePages.get(page),
 			`Run npm run docs -- --write: ${page}`,
 		);
-	for (const [file, prefix] of [
-		["cloud", "cloud"],
-		["gameServer", "server"],
-		["client", "client"],
+	const source = ts.createSourceFile("cloud", read("kit/api/cloud.ts"), ts.ScriptTarget.ESNext, true);
+	for (const [className, prefix] of [
+		["Cloud", "cloud"],
+		["GameServer", "server"],
+		["Client", "client"],
 	] as const) {
-		const source = ts.createSourceFile(file, read(`kit/api/${file}.ts`), ts.ScriptTarget.ESNext, true);
 		const names = source.statements
 			.filter(ts.isClassDeclaration)
+			.filter(({ name }) => name?.text === className)
 			.flatMap(({ members }) => [...members])
 			.filter((member) => /^public (?!constructor)/.test(member.getText()))
 			.filter((member) => !member.getFullText().includes("@internal"))
