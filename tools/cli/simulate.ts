@@ -42,7 +42,7 @@ npm run simulate -- --fleet         plays servers on ProfileStore, ProfileServic
 npm run simulate -- --compare <commit>
                                     compares the trace hashes of ${COMPARED.count} seeds with those of that commit;
                                     takes --first, --count, --seed, --game and --fleet
-npm run simulate -- --write         updates the tables of scenarios and exemptions in docs/internals/search.md
+npm run simulate -- --write         updates the table of scenarios in docs/internals/search.md
 npm run simulate -- --small [case]  plays small cases in every order of arrive, apply and respond that differs from the
                                     plain one in at most 2 decisions; --depth <n>: in so many
 npm run simulate -- --small <case> --order <order>

@@ -228,7 +228,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
 	"driver.lockless": "lockless.md",
 	"driver.message": "messages.md",
 	"driver.profileOf": "getting-started.md#4-handle-a-remote-and-wait-for-the-profile",
-	"driver.observe": "sessions.md#in-other-scripts",
+	"driver.observe": "recipes.md#offline-earnings",
 	"driver.peek": "support.md#look-up",
 	"driver.restoreAt": "support.md#rollback",
 	"driver.erase": "support.md#gdpr-erasure",

@@ -24,22 +24,14 @@ function tableOf(rows: ReadonlyArray<Row>, columns: Readonly<Record<string, stri
 	return [columns, {}, ...rows].map(line).join("\n");
 }
 
-/** The text of {@link SEARCH_PAGE} with its tables generated from the source. */
+/** The text of {@link SEARCH_PAGE} with its table generated from the source. */
 export async function generateSearchPage(): Promise<string> {
-	const tables = {
-		"the scenarios": tableOf(await rowsOf("strained/scenarios.ts", "SCENARIOS"), {
-			name: "Scenario",
-			lossSeconds: "Progress lost, s",
-			joinSeconds: "Wait to join, s",
-			warnSeconds: "Warning within, s",
-		}),
-		"the exemptions": tableOf(await rowsOf("judge/exemptions.ts", "EXEMPTIONS"), {
-			name: "Exemption",
-			cause: "Cause",
-			permits: "What it permits",
-		}),
-	};
-	let text = readFileSync(SEARCH_PAGE, "utf8");
-	for (const [what, table] of Object.entries(tables)) text = withTable(text, what, table, WRITE_COMMAND);
+	const table = tableOf(await rowsOf("strained/scenarios.ts", "SCENARIOS"), {
+		name: "Scenario",
+		lossSeconds: "Progress lost, s",
+		joinSeconds: "Wait to join, s",
+		warnSeconds: "Warning within, s",
+	});
+	const text = withTable(readFileSync(SEARCH_PAGE, "utf8"), "the scenarios", table, WRITE_COMMAND);
 	return format(text, { ...(await resolveConfig(SEARCH_PAGE)), filepath: SEARCH_PAGE });
 }

@@ -10,7 +10,7 @@ import { generateSearchPage, SEARCH_PAGE, WRITE_COMMAND } from "../../../tools/s
 
 const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
 
-test("the tables of scenarios and exemptions are up to date", async () => {
+test("the table of scenarios is up to date", async () => {
 	assert.equal(readFileSync(SEARCH_PAGE, "utf8"), await generateSearchPage(), `run ${WRITE_COMMAND}`);
 });
 

@@ -7,7 +7,7 @@ export interface Exemption {
 	readonly permits: string;
 }
 
-/** `npm run simulate -- --write` copies this table to `docs/internals/search.md`. */
+/** All exemptions of the random search. `docs/internals/search.md` says what may become one. */
 export const EXEMPTIONS = {
 	crash: {
 		name: "crash",
