@@ -137,7 +137,7 @@ export = () => {
 			});
 		}
 
-		it("X19: a send keeps the record's open request, so the player gets both the message and the goods", () => {
+		it("rule X19: a send keeps the record's open request, so the player gets both the message and the goods", () => {
 			withOpenRequest((office, world) => {
 				office.ask((desk) => desk.send(USER, "grant", 5)).unwrap();
 				must(isProtected(world), "the request is gone");
@@ -147,7 +147,7 @@ export = () => {
 			});
 		});
 
-		it("X19: a send to a ProfileStore handler and a reopen keep a shared record's open request", () => {
+		it("rule X19: a send to a ProfileStore handler and a reopen keep a shared record's open request", () => {
 			withOffice((office, _, world) => {
 				new Teller(world, "ProfileStore").payAndGo();
 				office.ask((desk) => desk.sendToHandler(USER, "prize", 5)).unwrap();
@@ -159,7 +159,7 @@ export = () => {
 			});
 		});
 
-		it("X19: a restore and its undo each bring back the open request of their version [long]", () => {
+		it("rule X19: a restore and its undo each bring back the open request of their version [long]", () => {
 			withOpenRequest((office, world) => {
 				const moment = endHour(world);
 				new Teller(world).settle();
@@ -177,7 +177,7 @@ export = () => {
 			});
 		});
 
-		it("X19: a restore to before the payment drops the request, and its undo brings it back [long]", () => {
+		it("rule X19: a restore to before the payment drops the request, and its undo brings it back [long]", () => {
 			withOffice((office, _, world) => {
 				const teller = new Teller(world);
 				world.wait(SETTLE_SECONDS);

@@ -96,14 +96,14 @@ export = () => {
 					same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
 				}));
 
-			it("update returns a retryable error if the read that verifies its cancel fails", () =>
+			it("update returns a retryable error if it cancels on a cached value and cannot reread the key", () =>
 				withBank({ updateCache }, (bank, world) => {
 					bank.read("k", true);
 					world.faults.add({ service: "DataStore", op: "GetAsync", effect: "failBefore" });
 					same(failureOf(bank.update("k", withdraw)).retryable, true, "retryable");
 				}));
 
-			it("update needs no verifying read if it writes, or if the key cannot be cached", () =>
+			it("update makes no extra read if it writes, or if the key cannot be cached", () =>
 				withBank({ updateCache }, (bank, world, server) => {
 					bank.update("k", withdraw).unwrap();
 					server.task.wait(4.1);
@@ -191,7 +191,7 @@ export = () => {
 			same(requests(world, since), "GetAsync", "the requests");
 		}));
 
-	it("rule 0.4: an update whose verifying read takes 6 s returns a retryable error instead of restarting", () =>
+	it("rule 0.4: a cancelled update that needs 6 s to reread a cached key returns a retryable error", () =>
 		withBank({}, (bank, world, server) => {
 			bank.read("k", true);
 			world.store("Bank").set("k", 20);
@@ -228,7 +228,7 @@ export = () => {
 			same(bank.update("k", withdraw).unwrap().report, 8, "what it has found");
 		}));
 
-	it("rule 0.4: a cancelled update needs no verifying read if the server removed the key or found it missing", () =>
+	it("rule 0.4: a cancelled update makes no extra read if the server removed the key or found it missing", () =>
 		withBank({}, (bank, world, server) => {
 			const removals = [() => bank.remove!("k"), () => [world.store("Bank").remove("k"), bank.read("k", true)]];
 			for (const remove of removals) {

@@ -24,7 +24,7 @@ function scene(body: (scene: Scene) => void, switches: Partial<Switches> = {}): 
 
 export = () => {
 	describe("the DataStore backend's update", () => {
-		it("writes, and returns the transform's report and the DataStore's time in seconds", () => {
+		it("writes, and returns the transform's result and the DataStore's time in seconds", () => {
 			scene(({ world, backend }) => {
 				expectWrote(backend.update("k", increment), 1);
 				const answer = backend.update("k", increment).unwrap();
@@ -34,7 +34,7 @@ export = () => {
 			});
 		});
 
-		it("rule 1.2: returns mayHaveWritten if an earlier run of the transform may have been stored", () => {
+		it("rule 1.2: tells its caller if an earlier run of the transform may have been stored", () => {
 			scene(({ world, backend }) => {
 				const once: Transform<boolean> = (value) =>
 					value === undefined
@@ -78,7 +78,7 @@ export = () => {
 			});
 		});
 
-		it("returns the last run's report if conflicts make the transform run several times", () => {
+		it("returns the last run's result if conflicts make the transform run several times", () => {
 			scene(({ world, backend }) => {
 				world.faults.add({ service: "DataStore", op: "UpdateAsync", effect: "conflict", times: 3, count: 1 });
 				let runs = 0;
@@ -134,7 +134,7 @@ export = () => {
 		});
 	});
 
-	describe("I5: an impossible UpdateAsync response counts as an unknown outcome", () => {
+	describe("rule I5: an impossible UpdateAsync response counts as an unknown outcome", () => {
 		/** A backend over a store whose `UpdateAsync` runs the transform so many times and answers nothing. */
 		function nothingAfter(runs: number): Backend {
 			const { platform } = new World().startServer();

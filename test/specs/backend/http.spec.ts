@@ -246,7 +246,7 @@ export = () => {
 			}
 		});
 
-		it("I5: a write whose response is lost is recognized by the transform and not applied twice", () => {
+		it("rule I5: a write whose response is lost is recognized by the transform and not applied twice", () => {
 			scene(({ world, api, backend }) => {
 				backend.update("k", put({ ids: ["a"] })).unwrap();
 				world.faults.add({ service: "Http", key: "PUT", effect: "loseAnswer", count: 1 });
@@ -266,7 +266,7 @@ export = () => {
 			});
 		});
 
-		it("a write that arrives late fails its precondition and does not overwrite newer data", () => {
+		it("a write that arrives late fails its ETag check, and does not overwrite newer data", () => {
 			scene(({ world, api, backend }) => {
 				backend.update("k", increment).unwrap();
 				world.faults.add({ service: "Http", key: "PUT", effect: "landLate", seconds: 20, count: 1 });
@@ -317,7 +317,7 @@ export = () => {
 		});
 	});
 
-	describe("the Http backend's initial probe of an API's preconditions", () => {
+	describe("the Http backend's initial test of an API's conditional writes", () => {
 		it("rejects an API that ignores If-Match or If-None-Match, or creates a missing record despite If-Match", () => {
 			expectDisabled({ ignoresIfMatch: true }, "If-Match");
 			expectDisabled({ ignoresIfNoneMatch: true }, "If-None-Match");
@@ -355,7 +355,7 @@ export = () => {
 			});
 		});
 
-		it("runs only once for five concurrent updates, on its own CKProbe keys", () => {
+		it("runs only once for five concurrent updates, and uses no key of the game", () => {
 			scene(({ world, server, api, backend }) => {
 				let done = 0;
 				for (let index = 0; index < 5; index++) {

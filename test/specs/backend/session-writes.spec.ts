@@ -170,7 +170,7 @@ export = () => {
 			});
 		});
 
-		it("a lock acquisition that is applied late leaves an orphaned lock, which its server can take over by token", () => {
+		it("a failed load's delayed write can leave a lock without a session, which the same server can take again", () => {
 			simulate({ seed: 1 }, (world) => {
 				const server = world.startServer();
 				const backend = open(server);
@@ -213,7 +213,7 @@ export = () => {
 		});
 	});
 
-	it("distinguishes a cancelled transform from a failed call", () => {
+	it("a session's write reports a cancelled UpdateAsync differently from a failed one", () => {
 		scene((world, s1, s2) => {
 			s1.acquire();
 			expect(outcomeOf(s2.acquire())).to.equal("held");

@@ -5,14 +5,14 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { increment } from "./backends";
 
 export = () => {
-	it("StoreClock.now returns undefined until a write has returned the DataStore's time", () => {
+	it("a server has no estimate of the DataStore's time until a write has returned", () => {
 		const clock = new StoreClock(() => 5);
 		expect(clock.now()).to.equal(undefined);
 		clock.observe(undefined);
 		expect(clock.now()).to.equal(undefined);
 	});
 
-	it("StoreClock.now returns the DataStore time of the last write plus the time elapsed since", () => {
+	it("a server estimates the DataStore's time as that of its last write plus the time since", () => {
 		let at = 100;
 		const clock = new StoreClock(() => at);
 		clock.observe(5000);
@@ -22,7 +22,7 @@ export = () => {
 		expect(clock.now()).to.equal(5029);
 	});
 
-	it("StoreClock is never ahead of the DataStore or over 1 s behind, whatever the wall clock says (I16)", () => {
+	it("the estimated DataStore time is never ahead or over 1 s behind, even if the server's clock is wrong (I16)", () => {
 		for (const profile of ["fast", "live"] as Array<LatencyProfileName>) {
 			simulate({ seed: 3, profile }, (world) => {
 				const server = world.startServer({ skew: 3600 });

@@ -4,8 +4,8 @@ import { Waiter } from "../../../src/util/waiter";
 import { same } from "../assertions";
 
 export = () => {
-	describe("time limits of calls", () => {
-		it("each concurrent call ends when it returns, reaches its own timeout or is cancelled", () => {
+	describe("the timeout around each backend request", () => {
+		it("lets each concurrent request end on its own: by returning, timing out or being cancelled", () => {
 			simulate({}, (world) => {
 				const server = world.startServer();
 				const { platform } = server;
@@ -38,7 +38,7 @@ export = () => {
 			});
 		});
 
-		it("the caller gets what the call returns or throws", () => {
+		it("passes the request's result or error on to its caller", () => {
 			simulate({}, (world) => {
 				const server = world.startServer();
 				server.run(() => {

@@ -57,7 +57,7 @@ export = () => {
 			expect(begun[1] - begun[0]).to.be.near(OVERTAKE_SECONDS, 0.001);
 		});
 
-		it("do not time out if the DataStore takes 4 s for the read that verifies a cancel", () => {
+		it("do not time out if a cancelled one needs 4 s to reread the key", () => {
 			simulate({ profile: "fast" }, (world) => {
 				const server = world.startServer();
 				const store = storeOf(server);

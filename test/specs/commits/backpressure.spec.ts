@@ -107,7 +107,7 @@ export = () => {
 		});
 	});
 
-	it("rule E27: without congestion, a trade's function runs immediately even if other commits are queued", () => {
+	it("rule E27: without congestion, a trade's function runs immediately even while other commits are being saved", () => {
 		onSquare((square, lobby) => {
 			const [ann, bob] = [square.profiles[6], square.profiles[7]];
 			lobby.set(ann, 1).unwrap();
@@ -154,7 +154,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: with the log in the DataStore, a commit without a redo record does not queue behind a trade", () => {
+	it("rule E7: with the log in the DataStore, a trade in progress does not delay saving a commit without a redo record", () => {
 		playWith({ profile: "live", driver: { logStore: "dataStore" } }, (lobby: Game) => {
 			const square = new Square(lobby);
 			square.start(0);
@@ -182,7 +182,7 @@ export = () => {
 		});
 	});
 
-	it("rule E7: a crash splits no transfer made between queued trades and a transaction with a message [long]", () => {
+	it("rule E7: a crash splits no transfer made between unsaved trades and a transaction with a message [long]", () => {
 		for (const seconds of $range(0, 3, 0.25)) {
 			onSquare((square, lobby) => {
 				const { profiles } = square;
@@ -206,7 +206,7 @@ export = () => {
 		}
 	});
 
-	it("rule E7: a trade queued behind ten others returns within 5 s if the server becomes congested", () => {
+	it("rule E7: a trade that is saved after ten others returns within 5 s if the server becomes congested", () => {
 		onSquare((square, lobby) => {
 			for (const pair of $range(0, 9)) square.start(pair);
 			const call = lobby.start(() => square.trade(10));
@@ -232,7 +232,7 @@ export = () => {
 		[2, 0],
 		[4.5, 1],
 	]) {
-		it(`rule E7: a queued commit without a redo record ${warnings === 0 ? "causes no commit_slow within 6" : "warns with commit_slow after 7"} s`, () => {
+		it(`rule E7: a commit without a redo record that is saved after another ${warnings === 0 ? "causes no commit_slow within 6" : "warns with commit_slow after 7"} s`, () => {
 			playWith({}, (lobby: Game) => {
 				const square = new Square(lobby);
 				const payer = square.profiles[2];
@@ -255,7 +255,7 @@ export = () => {
 		});
 	}
 
-	it("rule E7: a queued trade of about 6 s causes no commit_slow if a commit without a redo record follows it", () => {
+	it("rule E7: a trade that takes 6 s behind another causes no commit_slow if a commit without a redo record follows", () => {
 		playWith({}, (lobby: Game) => {
 			const square = new Square(lobby);
 			const guild = lobby.run(() => lobby.driver.lockless("Guild").unwrap());

@@ -41,7 +41,7 @@ export = () => {
 		});
 	}
 
-	it("a thread that waits on a session never resumes inside a transaction's function, where its update would throw", () => {
+	it("a game's thread that waits for a profile never resumes inside a transaction's function, where update throws", () => {
 		playPets((shop, _, world) => {
 			const cat = shop.of(CAT);
 			const answers = new Set<boolean>();

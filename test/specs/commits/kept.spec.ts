@@ -13,7 +13,7 @@ function keepOne(shop: PetShop): void {
 }
 
 export = () => {
-	it("rule E9: a transaction without later edits aborts if its recipient's inbox is full, and keeps no message", () => {
+	it("rule E9: a transaction without later edits aborts if its recipient's inbox is full, and stores no message", () => {
 		playPets((shop) => {
 			shop.setInbox(true);
 			expect(`${shop.answer(shop.begin("send"))} ${shop.owners()} ${shop.kept()}`).to.equal(`aborted ${ANN} 0`);
@@ -101,7 +101,7 @@ export = () => {
 	});
 
 	for (const effect of ["crashAfter", "loseAnswer", "landLate", "duplicate"] as const) {
-		it(`rule E11: a message kept by its sender arrives once despite ${effect} at any write, even if its id has expired [long]`, () => {
+		it(`rule E11: a rejected message is retried from its sender's record and arrives once, despite ${effect} at any write [long]`, () => {
 			for (let nth = 1; nth <= 5; nth++) {
 				playPets((shop, other, world) => {
 					keepOne(shop);
@@ -156,7 +156,7 @@ export = () => {
 		);
 	});
 
-	it("restoreAt on a sender does not resend a kept message that has since been delivered [long]", () => {
+	it("restoreAt on a sender does not resend a rejected message that has since been delivered [long]", () => {
 		playPets((shop, other, world) => {
 			keepOne(shop);
 			shop.desert();

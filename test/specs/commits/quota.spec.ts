@@ -228,7 +228,7 @@ export = () => {
 		});
 	});
 
-	it("a small record stores no Meta.Traffic, and a corrupt Meta.Traffic blocks neither a load nor a commit", () => {
+	it("a small record does not track its write quota, and corrupt tracking data blocks neither a load nor a commit", () => {
 		playPets((shop, _, world) => {
 			const record = shop.record(keyOf(DAN))!;
 			world

@@ -545,7 +545,7 @@ export = () => {
 		}
 	});
 
-	it("rule E19: redo recovery leaves a partner's lock alone if the holder has marked it as having no heartbeat", () => {
+	it("rule E19: recovering a redo record does not take a partner's lock that its running holder renewed without MemoryStore", () => {
 		playPets((shop, other) => {
 			const { outage } = getStuck(shop, "trade");
 			outage.remove();

@@ -186,7 +186,7 @@ export = () => {
 		});
 	});
 
-	it("rule E8: a trade resumes one player's abandoned write if that player is edited while the other's write is pending", () => {
+	it("rule E8: a trade retries one player's timed-out write if that player is edited while the other's is in flight", () => {
 		playPets((shop, other, world) => {
 			const outages = [
 				shop.outage({ key: keyOf(BOB), nth: 2 }),

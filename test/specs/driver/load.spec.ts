@@ -299,7 +299,7 @@ export = () => {
 			});
 		});
 
-		it("rule 1.4: a rejoin takes over an abandoned load's lock, and keeps it when that load's unlock arrives late", () => {
+		it("rule 1.4: a rejoin takes over a failed load's lock, and keeps it when that load's release arrives late", () => {
 			play((lobby, world) => {
 				const late = lobby.fault({ effect: "loseAnswer" });
 				const first = lobby.server.join(7);

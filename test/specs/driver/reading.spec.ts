@@ -183,7 +183,7 @@ export = () => {
 			});
 		});
 
-		it("rule 7.3: restoreAt restores only the data, and keeps the current transaction ids and flush numbers", () => {
+		it("rule 7.3: restoreAt restores only the data, so the record still knows which commits and flushes it has applied", () => {
 			scene((lobby, world) => {
 				const oldMeta = { Turn: 3, Migrations: [], TransactionIds: ["old"], Flushed: { a: 1 }, FlushFloor: 0 };
 				const time = put(world, { Data: { coins: 1 }, Meta: oldMeta });
@@ -326,7 +326,7 @@ export = () => {
 		});
 	});
 
-	describe("I13: every wait ends", () => {
+	describe("rule I13: no driver call waits forever", () => {
 		it("calls return a retryable error if a custom backend hangs or throws, and the key loads afterwards", () => {
 			simulate({}, (world) => {
 				let mode = "works";

@@ -172,7 +172,7 @@ export = () => {
 	});
 
 	describe("a shutdown ends as soon as its work is done, even after failed loads", () => {
-		it("an empty server closes after one poll of 0.05 s", () => {
+		it("an empty server closes within about 0.05 s", () => {
 			play((lobby) => {
 				expect(close(lobby) < 0.05 + 0.1).to.equal(true);
 			});

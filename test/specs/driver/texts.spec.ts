@@ -12,7 +12,7 @@ export = () => {
 		});
 	});
 
-	it("a warning that quotes an error of strict mode has one code and one prefix", () => {
+	it('a warning that quotes an error of strict mode has only one warning code and one "Baton:" prefix', () => {
 		playWith<Coins>({ driver: { strict: true } }, (lobby) => {
 			lobby.join();
 			lobby.run(() => receipts(lobby.driver, { [PRODUCT]: editing(() => false) as never })(receiptOf("P")));

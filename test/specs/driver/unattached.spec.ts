@@ -118,7 +118,7 @@ export = () => {
 		});
 	});
 
-	it("attach after load moves the heartbeat to the given Kernel, and the loaded profile still survives a crash", () => {
+	it("attach after load runs the heartbeat on the given Kernel's scheduler, and the profile still survives a crash", () => {
 		playWith({ attach: false }, (lobby, world) => {
 			const island = lobby.load(ISLAND);
 			world.wait(5.9);

@@ -18,7 +18,7 @@ function spendReads({ server }: Game): void {
 }
 
 export = () => {
-	describe("a load that waits for an empty request budget", () => {
+	describe("a load that waits because the request budget is empty", () => {
 		it("does not block the next load if its player leaves and rejoins", () =>
 			withReads(60, (lobby) => {
 				fillQueue(lobby);

@@ -49,7 +49,7 @@ function disturb(data: Table, random: SeededRandom): void {
 }
 
 export = () => {
-	it("rule E24: a Checkpoint of Data detects and undoes exactly the later changes, even if the last scan is outdated", () => {
+	it("rule E24: rolling back Data undoes exactly the changes since a trade began, even if the last scan is outdated", () => {
 		const start = () => ({ a: [{ a: 1, b: 2 }, { a: 1 }], b: { a: { "7": 1 }, b: [1, 2], "7": {} }, c: 1 });
 		for (const seed of $range(1, 1000)) {
 			const random = new SeededRandom(seed);

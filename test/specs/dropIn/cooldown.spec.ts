@@ -71,7 +71,7 @@ export = () => {
 			}));
 	});
 
-	it("the TradeAsync cooldown does not delay the other trades of a spammer's partner, even after a cancel", () =>
+	it("the delay after repeated cancels of TradeAsync does not affect the other trades of a spammer's partner", () =>
 		play(0.1, (trades, trade) => {
 			trades.spam(5, 1);
 			same(trade([1, 2]), "cancelled at once", "the first trade");
@@ -80,7 +80,7 @@ export = () => {
 		}));
 
 	for (const spammers of [2, 4]) {
-		it(`the TradeAsync cooldown does not delay a player to whom ${spammers} others keep sending cancelled gifts`, () =>
+		it(`TradeAsync does not delay a player to whom ${spammers} others keep sending cancelled gifts`, () =>
 			play(0.05, (trades, trade, world) => {
 				const { server, store, profiles } = trades;
 				const began = world.now();
@@ -103,7 +103,7 @@ export = () => {
 			}));
 	}
 
-	it("the TradeAsync cooldown ignores a partner's cancelled trades after a minute", () =>
+	it("TradeAsync no longer counts a partner's cancelled trades toward its delay after a minute", () =>
 		play(0.1, (trades, trade, world) => {
 			for (const _ of $range(1, 10)) trade([1, 2]);
 			world.wait(65);
@@ -116,18 +116,18 @@ export = () => {
 		[50, 0.001],
 		[3, 0.5],
 	]) {
-		it(`the TradeAsync cooldown does not delay ${calls} cancelled trades of ${tradeSeconds} s each`, () =>
+		it(`TradeAsync adds no delay after only ${calls} cancelled trades of ${tradeSeconds} s each`, () =>
 			play(tradeSeconds, (_trades, trade) => {
 				for (const call of $range(1, calls)) same(trade([0, 1]), "cancelled at once", `call ${call}`);
 			}));
 	}
 
-	it("committed trades do not count toward the TradeAsync cooldown", () =>
+	it("committed trades do not count toward the delay that TradeAsync adds after repeated cancels", () =>
 		play(0.5, (_trades, trade) => {
 			for (const call of $range(1, 5)) same(trade([0, 1], true), "stored at once", `call ${call}`);
 		}));
 
-	it("TradeAsync returns busy while another call waits out the cooldown, until that call's thread is cancelled", () =>
+	it("TradeAsync returns busy while another call is delayed for repeated cancels, until that call's thread is cancelled", () =>
 		play(0.1, ({ server, store, profiles }, trade) => {
 			for (const _ of $range(1, 3)) trade([0, 1]);
 			const thread = server.run(() =>
@@ -138,7 +138,7 @@ export = () => {
 			same(trade([0, 1], true), "stored later", "the third");
 		}));
 
-	it("TradeAsync returns ended without running its function if a session ends during the cooldown", () =>
+	it("TradeAsync returns ended without running its function if a session ends while it is delayed for repeated cancels", () =>
 		play(0.1, ({ server, profiles }, trade) => {
 			for (const _ of $range(1, 3)) trade([0, 1]);
 			server.run(() => server.task.delay(0.2, () => profiles[1].EndSession()));

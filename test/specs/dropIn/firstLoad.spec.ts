@@ -6,7 +6,7 @@ import { template } from "./programs";
 
 export = () => {
 	for (const isStudio of [false, true]) {
-		it(`a game on mocks alone makes no request except Studio's API probes (Studio: ${isStudio})`, () => {
+		it(`a game that uses only Mock stores makes no request, except to test Studio's API access (Studio: ${isStudio})`, () => {
 			simulate({}, (world) => {
 				const { server, store } = new Lobby(world, { isStudio });
 				server.join(1);

@@ -216,7 +216,7 @@ export = () => {
 			}));
 	});
 
-	it("JsonSizes returns exactly the length of JSONEncode's output", () =>
+	it("a scan measures a value's size as exactly the length of JSONEncode's output", () =>
 		simulate({}, (world) => {
 			const { http } = world.startServer().platform;
 			const long = '"é\n\x02/'.rep(20);

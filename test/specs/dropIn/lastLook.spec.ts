@@ -192,7 +192,7 @@ export = () => {
 				same(committed(ann).bag.size(), 20, "stacks");
 			}));
 
-		it("fires OnSave again before its final recheck if ON_SAVE_BEFORE_SCAN is set", () =>
+		it("fires OnSave a second time in its last frame if ON_SAVE_BEFORE_SCAN is set", () =>
 			play(({ ann, bob, library, scan }) => {
 				let coins = 10;
 				library.SetConstant("ON_SAVE_BEFORE_SCAN", 1);
@@ -231,7 +231,7 @@ export = () => {
 				expectCurrent(ann, bob);
 			}));
 
-		it("warns and still covers the other profiles if the final recheck of one throws", () =>
+		it("warns and still covers the other profiles if rereading one in its last frame throws", () =>
 			play(({ ann, bob, store, scanner, scan, warnings }) => {
 				scanner.add({
 					scan(_pass, look) {
@@ -254,7 +254,7 @@ export = () => {
 		});
 	});
 
-	describe("rule S33: the final recheck of a scan that spans frames", () => {
+	describe("rule S33: the last frame of a long scan, which rereads all profiles,", () => {
 		function mirrorOf(): [Mirror, Data] {
 			const validator = new Validator();
 			const validate = (data: object, before: object) => validator.validate(data, "data", before).ok;
@@ -262,7 +262,7 @@ export = () => {
 			return [mirror, mirror.open() as Data];
 		}
 
-		it("checks only the largest tables shallowly, as many as its time budget requires", () => {
+		it("skips the inside of items only in the largest tables, as far as its time limit requires", () => {
 			const sizes = [2000, 40, 200, 2100, 50];
 			same(
 				[0, 0.03, 0.1, 0.6, 1].map((share) => leastSkimmed(sizes, share)).join(),
@@ -281,7 +281,7 @@ export = () => {
 			same(canonical(mirror.scan(live, look)), canonical(live), "the snapshot");
 		});
 
-		it("finds every insertion, replacement, removal and move in a table that it checks shallowly", () => {
+		it("finds every insertion, replacement, removal and move, even in a table whose items it does not look into", () => {
 			const random = new SeededRandom(1);
 			const [mirror, live] = mirrorOf();
 			const anyIndex = (): number => random.integer(0, live.chest.size() - 1);

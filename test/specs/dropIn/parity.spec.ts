@@ -113,7 +113,7 @@ export = () => {
 			world.waitUntil(() => calls()[0]?.appliedAt !== undefined, 5);
 		}
 
-		it("does not cause earlier changes to be lost to a SetAsync between the release's two writes", () =>
+		it("does not cause earlier changes to be lost to a SetAsync that runs before the late change is saved", () =>
 			play((admin, world) => {
 				// It keeps no tails, which the edit's view would have.
 				const lobby = new Lobby(world, { isStudio: true });
@@ -124,7 +124,7 @@ export = () => {
 				same(saved(lobby).coins, 50, "coins");
 			}));
 
-		it("is recovered from the log if the server crashes between the release's two writes", () =>
+		it("is recovered from the log if the server crashes before the release has stored it", () =>
 			play((lobby, world) => {
 				changeDuringRelease(lobby);
 				same(`${saved(lobby).coins} ${lobby.stored().Lock?.Presence}`, "50 true", "coins and presence");

@@ -55,7 +55,7 @@ export = () => {
 		same(warnings, 0, "warnings");
 	});
 
-	it("a scan of over 25 ms is spread over frames, takes effect in the frame of its final recheck, and warns once", () => {
+	it("a scan of over 25 ms is spread over frames, takes effect in the last of them, and warns once", () => {
 		const { scans, looks, commits, warnings } = passes(10, 0.01, saveWithoutPause);
 		must(scans[11] === scans[10] && scans[12] > scans[11], "two scans a frame");
 		must(looks[10] > scans[19] && looks[19] === looks[10], "a frame of its own for the last look");

@@ -63,7 +63,8 @@ function expectNoAlarm(seed: number): void {
 export = () => {
 	for (const seed of $range(1, SEEDS)) {
 		if (drawProgram(seed).steps.some(({ kind }) => kind === "large")) continue;
-		it(`the drop-in is no worse than its original in program ${seed} [long]`, () => expectNoAlarm(seed));
+		it(`the drop-in is no worse than the original library in random game ${seed} [long]`, () =>
+			expectNoAlarm(seed));
 	}
 
 	for (const [alarm, spoil] of SPOILED) {

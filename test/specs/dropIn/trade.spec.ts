@@ -38,7 +38,7 @@ export = () => {
 			}));
 
 		for (const how of ["throws", "returns false", "yields", "makes the data too large [long]"]) {
-			it(`changes nothing, and keeps aliases valid, if the function ${how}`, () =>
+			it(`changes nothing, and keeps references into Data valid, if the function ${how}`, () =>
 				play(({ lobby, world, ann, bob, trade, sell }) => {
 					const bytes = buffer.fromstring("abc");
 					ann.Data.odd = { bytes, slots: ["axe", undefined, "bow"] };

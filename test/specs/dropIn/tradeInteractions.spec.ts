@@ -128,7 +128,7 @@ export = () => {
 	});
 
 	describe("TradeAsync under faults", () => {
-		it("leaves no ActiveSession in either record once another server has cleaned up after a crash [long]", () => {
+		it("leaves both records unlocked once another server has cleaned up after a crash [long]", () => {
 			for (const nth of $range(1, 4))
 				play(({ lobby, world, trade }) => {
 					const { server } = lobby;

@@ -78,7 +78,7 @@ function oldStore(world: World, kind: keyof typeof COMMITS | "ProfileStore") {
 
 export = () => {
 	describe("rule S31: a message inside TradeAsync", () => {
-		it("reaches a player on another server exactly once, and leaves no marker or pending copy", () =>
+		it("reaches a player on another server exactly once, and leaves no temporary data in the DataStore", () =>
 			play(({ lobby, world, ann }) => {
 				const other = new Lobby(world);
 				const cat = other.server.run(() => receive(other.store.StartSessionAsync("c")));

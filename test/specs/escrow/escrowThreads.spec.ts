@@ -2,7 +2,7 @@ import { escrowThreadsOf } from "../../../src/escrow/escrowThreads";
 import { play } from "../game";
 
 export = () => {
-	it("a shutdown wakes the threads of escrows in the order of their start", () => {
+	it("a shutdown resumes waiting escrow calls in the order in which they started", () => {
 		play(({ server }) => {
 			const started = new Array<number>(20, 0).map((_, index) => index);
 			const woken = new Array<number>();

@@ -108,7 +108,7 @@ export = () => {
 					);
 			});
 
-			it("preserves an order's string through a crash, even if it looks like one of Baton's escape codes", () =>
+			it("preserves an order's string through a crash, even if it looks like one that Baton reserves", () =>
 				play(
 					(shop) => {
 						const tag = "\x01Baton:gap";

@@ -110,11 +110,11 @@ export = () => {
 	});
 
 	// Rules 1.1 and 1.3: an acquire that was given back writes nothing when it lands later.
-	describe("undoing an unconfirmed load of a legacy record", () => {
+	describe("the cleanup after a failed load of a record that is not imported yet", () => {
 		const give = (value: unknown, importLegacy: ImportLegacy<unknown>) =>
 			giveBack(value, { token: "t2", fresh: { defaults: { n: 0 }, migrations: [], importLegacy } }).write;
 
-		it("imports an unlocked record as already released, so that the load's late write cannot lock it", () => {
+		it("imports the record without a lock, so that the load's delayed write cannot lock it", () => {
 			const given = give(profile(), profileStore);
 			expect(textOf(given!.Data)).to.equal(textOf({ n: 1 }));
 			expect(given!.Lock).to.equal(undefined);
@@ -242,7 +242,7 @@ export = () => {
 			}
 		});
 
-		it("make a record invalid if Meta.KeepsOut is missing", () => {
+		it("make a record invalid unless Baton has noted in it that it added them", () => {
 			expect(shapeOf({ ...record(), MetaData: {} }).kind).to.equal("other");
 		});
 	});

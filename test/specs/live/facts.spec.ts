@@ -44,7 +44,7 @@ function tells(found: ReadonlyArray<string>, what: string): boolean {
 
 // The facts of the live check, on the emulated cloud: it has to behave as Roblox was measured.
 export = () => {
-	it("the emulator passes the Studio check's tests of Roblox's behaviour", () => {
+	it("the emulator passes the live check in Studio's tests of Roblox's behaviour", () => {
 		const found = differences({}).filter((each) => !NOT_YET.some((what) => tells([each], what)));
 		expect(found.join("\n")).to.equal("");
 	});
@@ -53,12 +53,12 @@ export = () => {
 		const changed = new Array<string>();
 		for (const [name, value] of pairs(switches)) changed.push(`${name}: ${value}`);
 		changed.sort();
-		it(`the Studio check detects a change in Roblox: ${what} (${changed.join(", ")})`, () => {
+		it(`the live check in Studio detects a change in Roblox: ${what} (${changed.join(", ")})`, () => {
 			expect(tells(differences(switches), what)).to.equal(true);
 		});
 	}
 
-	it("the Studio check detects that Roblox's services have become faster", () => {
+	it("the live check in Studio detects that Roblox's services have become faster", () => {
 		expect(tells(differences({}, "fast"), "A call of a data store takes")).to.equal(true);
 	});
 };

@@ -23,7 +23,7 @@ function press(
 
 // The live check where it cannot run, or not to its end.
 export = () => {
-	it("in an experience with other DataStores, the Studio check lists them and writes nothing [long]", () => {
+	it("in an experience with other DataStores, the live check in Studio lists them and writes nothing [long]", () => {
 		const prepare = (world: World) => {
 			world.store("CKMarkers").set("a", 1);
 			world.store("PlayerData").set("Player_1", 1);
@@ -38,11 +38,11 @@ export = () => {
 		);
 	});
 
-	it("in an unpublished place, the Studio check says how to publish it", () => {
+	it("in an unpublished place, the live check in Studio says how to publish it", () => {
 		press({ published: false }, (_server, _world, said) => expect(said("File > Publish to Roblox")).to.equal(true));
 	});
 
-	it("if MemoryStore does not respond, the Studio check still measures Roblox and says why it ran no scenario", () => {
+	it("if MemoryStore does not respond, the live check in Studio still measures Roblox and says why it ran no scenario", () => {
 		const prepare = (world: World) => world.faults.add({ service: "MemoryStore", effect: "failBefore" });
 		press(
 			{},
@@ -55,7 +55,7 @@ export = () => {
 		);
 	});
 
-	it("if Play is stopped halfway, the Studio check removes the keys that it has written [long]", () => {
+	it("if Play is stopped halfway, the live check in Studio removes the keys that it has written [long]", () => {
 		press({}, (server, world, said) => {
 			world.wait(25);
 			expect(world.store("BatonLiveCheck").keys().size() > 0).to.equal(true);
@@ -65,7 +65,7 @@ export = () => {
 		});
 	});
 
-	it("without access to API services, the Studio check says where to turn that on", () => {
+	it("without access to API services, the live check in Studio says where to turn that on", () => {
 		press({ apiAccess: false }, (_server, _world, said) => {
 			expect(said("Enable Studio Access to API Services")).to.equal(true);
 		});

@@ -70,7 +70,7 @@ export = () => {
 	});
 
 	describe("lockless: opening a key", () => {
-		it("shares one underlying profile while the key is open, and creates a new one after close", () => {
+		it("gives all handles the same state while the key is open, and starts afresh after close", () => {
 			inHall((hall, guild) => {
 				must(hall.open() === guild, "it is another one");
 				hall.close(guild).unwrap();

@@ -62,7 +62,7 @@ export = () => {
 			});
 		});
 
-		it("I11: does not return data older than a flush that finished while it was reading", () => {
+		it("rule I11: does not return data older than a flush that finished while it was reading", () => {
 			inHall((hall, guild, world) => {
 				hall.fetch(guild).unwrap();
 				world.faults.add({
@@ -108,7 +108,7 @@ export = () => {
 			["committed", 100],
 			["aborted", 0],
 		] as const) {
-			it(`fetch follows a marker that says ${outcome}, and the next flush clears the pending transaction`, () => {
+			it(`fetch follows a marker that says ${outcome}, and the next flush removes the transaction from the record`, () => {
 				simulate({}, (world) => {
 					put(world, { Pending: foreignPending() });
 					mark(world, "x1", outcome);
@@ -236,7 +236,7 @@ export = () => {
 			});
 		});
 
-		it("I13: fetch returns unresolved_transaction after two minutes if the transaction's expiry is far away", () => {
+		it("rule I13: fetch returns unresolved_transaction after two minutes if the transaction's expiry is far away", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending({ Expires: 100_000 }) });
 				const fetched = hall.start(() => guild.fetch());
@@ -246,7 +246,7 @@ export = () => {
 			});
 		});
 
-		it("fetch and save return tx_marker_invalid for a corrupt marker, and leave the transaction pending", () => {
+		it("fetch and save return tx_marker_invalid for a corrupt marker, and leave the transaction in the record", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
 				mark(world, "x1", "maybe");

@@ -9,7 +9,7 @@ const pointer = { Key: "CKTxn_1", Token: "j1" };
 const pending = { Id: "x1", Data: { n: 7 }, Migrations: ["a"], JobId: "S1" };
 
 export = () => {
-	describe("a flush's write", () => {
+	describe("the write that flushes a lockless key", () => {
 		it("creates an unlocked record from the defaults and the edits if the key is missing", () => {
 			const { write } = written(
 				flush(undefined, undefined, flushing({ updates: [add(5, 3)], migrations: ["a"] })),
@@ -22,7 +22,7 @@ export = () => {
 			);
 		});
 
-		it("applies the edits in order, and records the writer's flush number in Meta.Flushed", () => {
+		it("applies the edits in order, and records how far this server's edits are applied", () => {
 			const updates = [
 				add(5, 1),
 				{ number: 5, apply: (data: unknown) => ok({ n: (data as { n: number }).n * 10 }) },
@@ -32,7 +32,7 @@ export = () => {
 			expect(written(decision).write.Meta.Flushed?.w1).to.equal(1_000_000);
 		});
 
-		it("keeps the record's other Meta fields, except ReleasedToken (rule 4.3)", () => {
+		it("keeps Baton's own fields, but stops a released session from resuming (rule 4.3)", () => {
 			const meta = {
 				Turn: 4,
 				TransactionIds: ["i1"],
@@ -64,7 +64,7 @@ export = () => {
 			expect(keepOf(undefined, flushing())).to.equal("clean");
 		});
 
-		it("I14: clears an expired transaction lock even if there are no edits", () => {
+		it("rule I14: clears an expired transaction lock even if there are no edits", () => {
 			const expired = flushing({ claim: claim({ token: "", storeNow: 2000, txTtlSeconds: 10 }) });
 			expect(written(flush(record({ Lock: txLock() }), 1000, expired)).write.Lock).to.equal(undefined);
 		});
@@ -81,8 +81,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 6.6: flush numbers make each lockless edit apply once", () => {
-		it("a flush skips edits whose number the record already has for that writer", () => {
+	describe("rule 6.6: each server numbers its lockless edits, so that they apply once", () => {
+		it("a flush skips the edits whose numbers the record already has for that server", () => {
 			const stored = record({}, { Flushed: { w1: 5 } });
 			expect(numberIn(flush(stored, 1000, flushing({ updates: [add(4, 100), add(5, 10), add(6, 1)] })))).to.equal(
 				2,
@@ -103,7 +103,7 @@ export = () => {
 			expect(numberIn(flush(landed, 1000, request))).to.equal(4);
 		});
 
-		it("a writer unknown to the record must renumber its edits if the first is not above FlushFloor", () => {
+		it("a server that the record does not know must use higher numbers than any that the record has forgotten", () => {
 			const stored = record({}, { FlushFloor: 5 });
 			const decision = flush(stored, 1000, flushing({ updates: [add(5, 1), add(6, 1)] }));
 			expect(decision.write === undefined && decision.keep === "renumber" && decision.floor).to.equal(5);
@@ -113,7 +113,7 @@ export = () => {
 			expect(keepOf(known, flushing({ updates: [add(5, 1)] }))).to.equal("wrote");
 		});
 
-		it("closing removes the writer's entry and raises FlushFloor, so that its late flushes write nothing", () => {
+		it("closing a profile removes its number from the record, and its delayed flushes still write nothing", () => {
 			const stored = record({}, { Flushed: { w1: 5, w2: 9 }, FlushFloor: 2 });
 			const { write } = written(flush(stored, 1000, flushing({ closes: true })));
 			expect(textOf(write.Meta.Flushed)).to.equal(textOf({ w2: 9 }));
@@ -122,7 +122,7 @@ export = () => {
 			expect(keepOf(write, flushing({ closes: true }))).to.equal("clean");
 		});
 
-		it("a flush removes other writers' entries that are over a day old, and raises FlushFloor to the highest", () => {
+		it("a flush removes other servers' numbers that are over a day old, and remembers the highest of them", () => {
 			const now = 200_000;
 			const old = (now - 86_401) * 1000;
 			const young = (now - 86_399) * 1000;
@@ -138,7 +138,7 @@ export = () => {
 			expect(keepOf(write, flushing({ writer: "w2", updates: [add(old, 1)] }))).to.equal("renumber");
 		});
 
-		it("on a backend without a clock, no writer's entry is removed, however old or numerous", () => {
+		it("on a backend without a clock, no server's number is removed, however old or numerous", () => {
 			const entries: Record<string, number> = {};
 			for (let index = 0; index < 300; index++) entries[`other${index}`] = 1;
 			const request = flushing({
@@ -151,7 +151,7 @@ export = () => {
 			expect(count).to.equal(301);
 		});
 
-		it("a writer's entry gets the time of the flush, even if its edits were queued days earlier", () => {
+		it("a server's stored number is the time of its flush, even if its edits were queued days earlier", () => {
 			const { write } = written(flush(record(), 1000, flushing({ stamp: 900_000_000, updates: [add(5, 1)] })));
 			expect(write.Meta.Flushed?.w1).to.equal(900_000_000);
 		});
@@ -176,7 +176,7 @@ export = () => {
 			expect(keepOf(record({ Lock: lock({ Presence: true }) }), silent)).to.equal("wrote");
 		});
 
-		it("writes nothing under a transaction's lock until that expires, after 10 s or its own Expires", () => {
+		it("writes nothing under a transaction's lock until that expires, after 10 s or its lockTtlSeconds", () => {
 			const at = (storeNow: number) =>
 				flushing({ updates, claim: claim({ token: "", storeNow, txTtlSeconds: 10 }) });
 			expect(keepOf(record({ Lock: txLock() }), at(1010))).to.equal("held");
@@ -187,7 +187,7 @@ export = () => {
 			expect(keepOf(record({ Lock: txLock() }), seen)).to.equal("wrote");
 		});
 
-		it("rule 1.4: clears this server's orphaned lock only if given its token, and never a running transaction's", () => {
+		it("rule 1.4: clears a lock that this server left behind only if asked to, and never a running transaction's", () => {
 			const own = record({ Lock: txLock({ JobId: "S2" }) });
 			expect(keepOf(own, flushing({ updates }))).to.equal("orphan");
 			expect(keepOf(own, flushing({ updates, takeOrphan: "t9" }))).to.equal("orphan");

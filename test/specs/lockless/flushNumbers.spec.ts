@@ -14,14 +14,14 @@ function textOf({ Flushed, FlushFloor }: FlushNumbers): string {
 
 // Rule 6.6.
 export = () => {
-	it("a flush sets its writer's number in Meta.Flushed, and keeps those of other writers", () => {
+	it("a lockless record stores the number of each server's last flush, and a flush changes only its own", () => {
 		expect(textOf(flushNumbersAfter({ Flushed: { a: 5, b: 6 } }, { writer: "a", stamp: 9 }))).to.equal(
 			"a=9,b=6 floor nil",
 		);
 		expect(textOf(flushNumbersAfter({ Flushed: { a: 5 } }, { writer: "b" }))).to.equal("a=5 floor nil");
 	});
 
-	it("removing a writer's flush number raises FlushFloor to that number, and never lowers it", () => {
+	it("a lockless record that forgets a server's last flush still remembers the highest number that it has forgotten", () => {
 		const closed = (FlushFloor: number | undefined) =>
 			textOf(flushNumbersAfter({ Flushed: { a: 5, b: 6 }, FlushFloor }, { writer: "a", closes: true }));
 		expect(closed(undefined)).to.equal("b=6 floor 5");
@@ -29,7 +29,7 @@ export = () => {
 		expect(closed(8)).to.equal("b=6 floor 8");
 	});
 
-	it("another writer's flush number is removed only once it is over a day old by the DataStore's clock", () => {
+	it("a lockless record forgets another server's last flush only once that is over a day old", () => {
 		const lanes = { Flushed: { old: NOW - DAY - 1, young: NOW - DAY } };
 		const kept = `young=${NOW - DAY} floor ${NOW - DAY - 1}`;
 		expect(textOf(flushNumbersAfter(lanes, { writer: "a", now: NOW }))).to.equal(kept);
@@ -38,7 +38,7 @@ export = () => {
 		);
 	});
 
-	it("a writer removes its own flush number only when it closes, however old that number is", () => {
+	it("a server removes its own last flush's number from a lockless record only when it closes the profile", () => {
 		const lanes = { Flushed: { a: NOW - 2 * DAY } };
 		expect(textOf(flushNumbersAfter(lanes, { writer: "a", now: NOW }))).to.equal(`a=${NOW - 2 * DAY} floor nil`);
 		expect(textOf(flushNumbersAfter(lanes, { writer: "a", now: NOW, closes: true }))).to.equal(
@@ -46,7 +46,7 @@ export = () => {
 		);
 	});
 
-	it("a known writer continues above its stored flush number, and a new one must start above FlushFloor", () => {
+	it("a server numbers its flushes above its last stored one, or above all forgotten ones if it is new to the record", () => {
 		const standing = (lanes: FlushNumbers, first?: number) => {
 			const lane = flushPositionOf(lanes, "a", first);
 			return "floor" in lane ? `floor ${lane.floor}` : `above ${lane.above}`;

@@ -140,8 +140,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: rule 6.6, removing writers' flush numbers", () => {
-		it("a writer whose flush number is below FlushFloor picks a higher one, and its edit is applied once", () => {
+	describe("lockless: rule 6.6, a record forgets the number of a server's last flush", () => {
+		it("a server whose number is below a forgotten one picks a higher one, and its edit is applied once", () => {
 			simulate({}, (world) => {
 				const floor = (world.cloudTime() + 5000) * 1000;
 				put(world, { Meta: { Turn: 1, Migrations: [], FlushFloor: floor } });
@@ -181,7 +181,7 @@ export = () => {
 			});
 		});
 
-		it("close stores the edits and removes the writer's number from the record", () => {
+		it("close stores the edits, and removes this server's number from the record", () => {
 			inHall((hall, guild, world) => {
 				hall.give(guild, "a").unwrap();
 				hall.close(guild).unwrap();

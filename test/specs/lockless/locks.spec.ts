@@ -64,7 +64,7 @@ export = () => {
 			});
 		}
 
-		it("I1: a session whose expired lock a flush has cleared ends without overwriting that flush", () => {
+		it("rule I1: a session whose expired lock a flush has cleared ends without overwriting that flush", () => {
 			simulate({}, (world) => {
 				const owner = new Hall(world, { handoff: false });
 				const profile = owner.server.run(() => owner.driver.load(KEY)).unwrap();
@@ -104,7 +104,7 @@ export = () => {
 			[undefined, 10],
 			[20, 20],
 		] as const) {
-			it(`save clears an abandoned lock after ${seconds} s (Expires: ${expires})`, () => {
+			it(`save clears an abandoned lock after ${seconds} s (lockTtlSeconds: ${expires})`, () => {
 				simulate({}, (world) => {
 					put(world, { Lock: foreignTxLock({ Expires: expires }) });
 					const hall = new Hall(world);

@@ -112,7 +112,7 @@ export = () => {
 		});
 	});
 
-	describe("lockless: while a transaction has reserved the profile", () => {
+	describe("lockless: while a transaction is using the profile", () => {
 		it("no flush runs, and a waiting save succeeds afterwards", () => {
 			simulate({}, (world) => {
 				put(world, { Lock: foreignTxLock({ Expires: 1000 }) });
@@ -172,8 +172,8 @@ export = () => {
 		});
 	});
 
-	describe("lockless: clearing a decided transaction from the record (rules 6.2, 6.3)", () => {
-		it("the profile stays dirty until a flush is confirmed, and then calls onClean once", () => {
+	describe("lockless: removing a finished transaction from the record (rules 6.2, 6.3)", () => {
+		it("the profile needs a flush until one is confirmed, and then tells the transaction once that it is removed", () => {
 			simulate({}, (world) => {
 				put(world, { Pending: foreignPending({ Id: "mine" }) });
 				const hall = new Hall(world, { flushSeconds: 10 });
@@ -198,7 +198,7 @@ export = () => {
 			});
 		});
 
-		it("a closed profile calls onGivenUp immediately instead of onClean", () => {
+		it("a closed profile tells the transaction at once that it cannot remove it", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();

@@ -140,7 +140,7 @@ export = () => {
 			bench.expect(2, 0);
 		});
 
-		it("if the record has dropped the writer's day-old flush number, and the next response is lost", () => {
+		it("if the record has forgotten this server's last flush after a day, and the next response is lost", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.flush(2000);
@@ -152,7 +152,7 @@ export = () => {
 			bench.expect(12, 0);
 		});
 
-		it("if its first flush fails and FlushFloor then rises above its number", () => {
+		it("if its first flush fails, and the record then forgets a later flush by another server", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.flush(2000, { lands: false, answers: false });

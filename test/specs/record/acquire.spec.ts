@@ -34,7 +34,7 @@ export = () => {
 	});
 
 	describe("acquiring the session lock of an existing record", () => {
-		it("increments Meta.Turn, clears ReleasedToken, and keeps the data and the other Meta fields", () => {
+		it("counts a new session, stops the previous one from resuming, and keeps the data", () => {
 			const stored = record(
 				{},
 				{
@@ -79,7 +79,7 @@ export = () => {
 			expect(keepOf(blocked, 1000, acquisition())).to.equal("mine");
 		});
 
-		it("writes nothing when its own token was released already", () => {
+		it("writes nothing if it arrives after its own lock was already released", () => {
 			expect(keepOf(record({}, { ReleasedToken: "t2" }), 1000, acquisition())).to.equal("released");
 		});
 	});
@@ -106,7 +106,7 @@ export = () => {
 			expect(keepOf(held, 1000, acquisition({ claim: claim({ storeNow: 2000 }) }))).to.equal("pointer");
 		});
 
-		it("rule 5.8: the abandons option clears only the named trade's pointer, and never a pending transaction", () => {
+		it("rule 5.8: abandoning a trade removes only the named trade from the record, and never a transaction", () => {
 			const traded = record({}, { PendingTransaction: pointer });
 			const written = writeOf(acquire(traded, 1000, acquisition({ abandons: pointer.Token })));
 			expect(written.Meta.PendingTransaction).to.equal(undefined);
@@ -122,10 +122,10 @@ export = () => {
 		});
 	});
 
-	describe("orphaned locks, which name this server but belong to no session (rule 1.4)", () => {
+	describe("locks that name this server but belong to no session (rule 1.4)", () => {
 		const orphaned = record({ Lock: lock({ JobId: "S2" }) });
 
-		it("are taken only by an acquire that names the token", () => {
+		it("are taken only by a load that asks for exactly that lock", () => {
 			expect(keepOf(orphaned, 1000, acquisition())).to.equal("orphan");
 			expect(keepOf(orphaned, 1000, acquisition({ takeOrphan: "t9" }))).to.equal("orphan");
 			const decision = acquire(orphaned, 1000, acquisition({ takeOrphan: "t1" }));

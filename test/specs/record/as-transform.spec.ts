@@ -20,7 +20,7 @@ export = () => {
 	describe("rule 9.4: a lock's age counts from its holder's last write, even if others have written since", () => {
 		const held = record({ Lock: lock({ Seq: 4 }) });
 
-		it("writes by other servers preserve the time of the holder's last write in Meta.Written", () => {
+		it("writes by other servers preserve the time of the holder's last write", () => {
 			const first = written(held, 900, { ...held, Data: 1 });
 			expect(first.heldTime).to.equal(900);
 			const { Turn, Seq, Time } = first.write.Meta.Written!;
@@ -28,14 +28,14 @@ export = () => {
 			expect(written(first.write, 950, { ...first.write, Data: 2 }).heldTime).to.equal(900);
 		});
 
-		it("the holder's next write resets the age and removes Meta.Written", () => {
+		it("the holder's next write resets the age", () => {
 			const noted = written(held, 900, held).write;
 			const saved = written(noted, 950, { ...noted, Lock: lock({ Seq: 5 }) });
 			expect(saved.heldTime).to.equal(2000);
 			expect(saved.write.Meta.Written).to.equal(undefined);
 		});
 
-		it("Meta.Written is ignored after a new lock, a release, or a holder's save that left it in place", () => {
+		it("a preserved write time is ignored after a new lock, a release, or a save by the holder", () => {
 			const noted = written(held, 900, held).write;
 			const taken = lock({ Token: "t2", Turn: 2, Seq: 4 });
 			expect(written(noted, 950, { ...noted, Lock: taken }).heldTime).to.equal(2000);
@@ -44,7 +44,7 @@ export = () => {
 			expect(written(kept, 960, kept).heldTime).to.equal(960);
 		});
 
-		it("Meta.Written is not set on an unlocked record, or on a backend without a clock", () => {
+		it("no write time is preserved in an unlocked record, or on a backend without a clock", () => {
 			expect(written(record(), 900, record()).write.Meta.Written).to.equal(undefined);
 			const timeless = asTransform(() => ({ write: held }))(held, { ...info, updatedTime: undefined });
 			expect((timeless.write as StoredRecord).Meta.Written).to.equal(undefined);
@@ -63,7 +63,7 @@ export = () => {
 			expect(change.write !== undefined && change.userIds.join()).to.equal("8, 9");
 		});
 
-		it("asTransform passes the last write's time to its function, and reports that function's result", () => {
+		it("a change to a record receives the time of the last write, and its result reaches the caller", () => {
 			let seen: number | undefined;
 			const decision = { keep: "held" };
 			const change = asTransform((_value, updatedTime): { write?: undefined; keep: string } => {

@@ -28,8 +28,8 @@ function landing(value: unknown, token: string) {
 }
 
 export = () => {
-	describe("rule 1.3: undoing an abandoned load's lock acquisition", () => {
-		it("removes the lock, sets ReleasedToken and keeps the data", () => {
+	describe("rule 1.3: releasing the lock that a failed load may have taken", () => {
+		it("removes the lock, marks it as released, and keeps the data", () => {
 			const given = giveBack(record(LOCK), { token: "t1" });
 			expect(given.write!.Lock).to.equal(undefined);
 			expect(given.write!.Meta.ReleasedToken).to.equal("t1");
@@ -37,14 +37,14 @@ export = () => {
 			expect(giveBack(given.write, { token: "t1" }).write).to.equal(undefined);
 		});
 
-		it("sets ReleasedToken on an unlocked record, so that the acquisition writes nothing if it arrives late", () => {
+		it("marks it as released even in an unlocked record, so that the load's delayed write takes no lock", () => {
 			const given = giveBack(record(undefined, "older"), { token: "t1" });
 			const landed = landing(given.write, "t1");
 			expect(landed.write).to.equal(undefined);
 			expect((landed as { keep: string }).keep).to.equal("released");
 		});
 
-		it("creates an already released record for a missing key, so that a late acquisition cannot lock it", () => {
+		it("creates an unlocked record for a missing key, which the load's delayed write cannot lock", () => {
 			const given = giveBack(undefined, { token: "t1", fresh: FRESH });
 			expect(given.write!.Meta.Turn).to.equal(1);
 			expect((landing(given.write, "t1") as { keep?: string }).keep).to.equal("released");

@@ -149,7 +149,7 @@ export = () => {
 			expect(runs > 2000).to.equal(true);
 		});
 
-		it("an acquire repeated after both releases leaves an orphaned lock under which no old write is applied", () => {
+		it("a load's write that is repeated after both releases takes a lock, but no old save is applied under it", () => {
 			const base = twoSessions(false);
 			const last = run([...base, base[0]]);
 			expect(stampOf(last)).to.equal(22);

@@ -41,7 +41,7 @@ export = () => {
 		});
 	});
 
-	it("data of the maximum size fits in Roblox's 4 MB together with the record's lock and Meta fields", () => {
+	it("data of the maximum size fits in Roblox's 4 MB together with the lock and Baton's other fields", () => {
 		const Flushed: Record<string, number> = {};
 		for (let writer = 1; writer <= 100; writer++) Flushed[`${GUID}${writer}`] = 1_800_000_000_000;
 		const fullest: StoredRecord = {

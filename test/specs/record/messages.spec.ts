@@ -69,7 +69,7 @@ export = () => {
 			same(sent(record(), [message("a")], { migrations: ["newer"] }).said, "queued", "an older record");
 		});
 
-		it("rule 9.3: queues it for 60 s after a release, and after that applies it and clears ReleasedToken", () => {
+		it("rule 9.3: queues it for 60 s after a release, and after that applies it and stops that session from resuming", () => {
 			const released = record({}, { ReleasedToken: "t1" });
 			const early = sent(released, [message("a")], {}, NOW - 60);
 			same(
@@ -132,7 +132,7 @@ export = () => {
 		});
 	});
 
-	describe("withdraw", () => {
+	describe("withdrawing an aborted transaction's message", () => {
 		it("rule 10.2: removes a message from the inbox only if it waits for the given transaction", () => {
 			const stored = (Tx?: string) => record({}, { Inbox: [message("a", { Tx })] });
 			same(withdraw(stored("tx"), message("a", { Tx: "tx" })).write?.Meta.Inbox, undefined, "the inbox");
@@ -142,7 +142,7 @@ export = () => {
 		});
 	});
 
-	describe("withoutMessages", () => {
+	describe("saving the messages that a session has applied", () => {
 		it("rule 9.9: removes the given messages from the inbox, and records the ids of those that were there", () => {
 			const Inbox: ReadonlyArray<StoredMessage> = [message("a"), message("b"), message("c")];
 			const { Meta } = withoutMessages(record({}, { Inbox, MessageIds: ["900~z"] }), [`${NOW}~b`, `${NOW}~x`]);

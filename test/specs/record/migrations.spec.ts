@@ -12,7 +12,7 @@ function failureOf(migrate: (data: unknown) => unknown): string {
 }
 
 export = () => {
-	it("compareMigrations classifies a record's migrations as same, behind, outdated or mismatch", () => {
+	it("a record's list of migrations is classified as equal to the server's, older, newer or conflicting", () => {
 		expect(compareMigrations([], [])).to.equal("same");
 		expect(compareMigrations(["a", "b"], ["a", "b"])).to.equal("same");
 		expect(compareMigrations([], ["a"])).to.equal("behind");
@@ -24,7 +24,7 @@ export = () => {
 		expect(compareMigrations(["b", "a"], ["a", "b"])).to.equal("mismatch");
 	});
 
-	it("runMigrations runs only the migrations that the record lacks, once each and in order", () => {
+	it("a record gets only the migrations that it lacks, once each and in order", () => {
 		const all = runMigrations({ n: 1 }, [], [addOne, double]).unwrap() as { n: number };
 		expect(all.n).to.equal(4);
 		const rest = runMigrations({ n: 1 }, ["addOne"], [addOne, double]).unwrap() as { n: number };

@@ -11,13 +11,13 @@ const proof: StoppedProof = { jobId: "S1", token: "t1", turn: 1, seq: 0, time: 1
 
 export = () => {
 	describe("loads and saves use the same rule to decide whether a lock has expired", () => {
-		it("ownershipOf returns free without a lock, mine for the caller's lock, and held for another server's", () => {
+		it("a record counts as free without a lock, and otherwise as locked by the caller or by another server", () => {
 			expect(verdict(undefined, undefined, claim())).to.equal("free");
 			expect(verdict(lock(), 1000, claim({ token: "t1" }))).to.equal("mine");
 			expect(verdict(lock(), 1000, claim())).to.equal("held");
 		});
 
-		it("a lock expires only when its age on the DataStore's clock exceeds the TTL plus the allowed skew", () => {
+		it("a lock expires only when its age on the DataStore's clock exceeds lockTtlSeconds plus lockSkewSeconds", () => {
 			expect(verdict(lock(), 1000, claim({ storeNow: 1240 }))).to.equal("held");
 			expect(verdict(lock(), 1000, claim({ storeNow: 1240.001 }))).to.equal("stale");
 			expect(verdict(lock(), 1001, claim({ storeNow: 1240.001 }))).to.equal("held");
@@ -47,13 +47,13 @@ export = () => {
 	});
 
 	describe("a lock with this server's JobId", () => {
-		it("counts as orphaned, at any age, if no session on this server owns its token", () => {
+		it("counts as left behind, at any age, if no session on this server owns it", () => {
 			expect(verdict(lock({ JobId: "S2" }), 1000, claim())).to.equal("orphan");
 			expect(verdict(lock({ JobId: "S2" }), 1000, claim({ storeNow: 1e9 }))).to.equal("orphan");
 			expect(verdict(lock({ JobId: "S2", Tx: true }), 1000, claim())).to.equal("orphan");
 		});
 
-		it("counts as held if another profile or load on this server owns its token", () => {
+		it("counts as held if another profile or load on this server owns it", () => {
 			expect(verdict(lock({ JobId: "S2" }), 0, claim({ otherTokens: new Set(["t1"]) }))).to.equal("held");
 		});
 
@@ -66,7 +66,7 @@ export = () => {
 	});
 
 	describe("heartbeats and lock takeover", () => {
-		it("an expired lock with Presence is taken only after its own holder's heartbeat is found missing", () => {
+		it("an expired lock of a server that sent heartbeats is taken only once its heartbeat is found missing", () => {
 			const by = claim({ storeNow: 1e6, asksPresence: true });
 			const flagged = lock({ Presence: true });
 			expect(ownershipOf(flagged, 0, by).verdict).to.equal("held");
@@ -75,26 +75,26 @@ export = () => {
 			expect(verdict(flagged, 0, { ...by, silentToken: "t0" })).to.equal("held");
 		});
 
-		it("an expired lock is taken without a heartbeat check if it has no Presence or this server cannot check", () => {
+		it("an expired lock is taken without a heartbeat check if its server sent none, or this server cannot check", () => {
 			const by = claim({ storeNow: 1e6, asksPresence: true });
 			expect(verdict(lock(), 0, by)).to.equal("stale");
 			expect(verdict(lock({ Presence: true }), 0, claim({ storeNow: 1e6 }))).to.equal("stale");
 		});
 
-		it("rule 3.1: an expired lock with Presence set to false still needs a heartbeat check", () => {
+		it("rule 3.1: an expired lock still needs a heartbeat check if its server's heartbeats were failing", () => {
 			const by = claim({ storeNow: 1e6, asksPresence: true });
 			expect(verdict(lock({ Presence: false }), 0, by)).to.equal("held");
 			expect(verdict(lock({ Presence: false }), 0, { ...by, silentToken: "t1" })).to.equal("stale");
 		});
 
-		it("an unexpired lock is taken on proof that its holder crashed, but only if Presence is true", () => {
+		it("a crashed server's unexpired lock is taken only if its heartbeats were working at its last write", () => {
 			const by = claim({ stoppedProof: proof });
 			expect(verdict(lock({ Presence: true }), 1000, by)).to.equal("stopped");
 			expect(verdict(lock(), 1000, by)).to.equal("held");
 			expect(verdict(lock({ Presence: false }), 1000, by)).to.equal("held");
 		});
 
-		it("a proof of a crash is ignored if the lock has changed since the proof", () => {
+		it("a detected crash does not let a lock be taken that has changed since", () => {
 			const others: Array<Partial<StoredLock>> = [
 				{ Token: "t9" },
 				{ Turn: 2 },
@@ -108,12 +108,12 @@ export = () => {
 			}
 		});
 
-		it("a proof of a crash stays valid after crash recovery has blocked further writes under the lock", () => {
+		it("a detected crash still lets a lock be taken after recovery has blocked further saves under it", () => {
 			const fenced = lock({ Presence: true, Seq: FENCED_SEQ });
 			expect(verdict(fenced, 1000, claim({ stoppedProof: proof }))).to.equal("stopped");
 		});
 
-		it("a proof of a crash or a missing heartbeat is ignored once the holder may be alive again", () => {
+		it("a detected crash or a missing heartbeat is ignored once the holder may be alive again", () => {
 			const flagged = lock({ Presence: true });
 			for (const holds of [true, false]) {
 				const proved = claim({ stoppedProof: proof, holds: () => holds });
@@ -140,7 +140,7 @@ export = () => {
 			expect(verdict(foreign, 1000, claim({ jobId: foreign.JobId }))).to.equal("held");
 		});
 
-		it("is taken immediately with anyLock, which Studio uses for its own data", () => {
+		it("is taken immediately in Studio's own data", () => {
 			expect(verdict(foreign, 1000, claim({ anyLock: true }))).to.equal("stale");
 		});
 	});
@@ -154,12 +154,12 @@ export = () => {
 			expect(verdict(tx, undefined, { ...by, expiredTxTurn: 1 })).to.equal("stale");
 		});
 
-		it("is not taken over on proof of a crash, or after a session lock's TTL", () => {
+		it("is not taken over because its server crashed, or by a session lock's timeout", () => {
 			expect(verdict(tx, 1000, claim({ stoppedProof: proof }))).to.equal("held");
 			expect(verdict(tx, 0, claim({ storeNow: 1e6 }))).to.equal("held");
 		});
 
-		it("expires once it has been seen unchanged for its TTL, or is that old on the DataStore's clock", () => {
+		it("expires once it has been seen unchanged for its lockTtlSeconds, or is that old on the DataStore's clock", () => {
 			expect(verdict(tx, 1000, claim({ expiredTxTurn: 1 }))).to.equal("stale");
 			expect(verdict(tx, 1000, claim({ expiredTxTurn: 0 }))).to.equal("held");
 			expect(verdict(tx, 1000, claim({ txTtlSeconds: 10, storeNow: 1010 }))).to.equal("held");

@@ -38,7 +38,7 @@ function valueOf(random: SeededRandom, depth: number): unknown {
 }
 
 export = () => {
-	it("the shareWith codec packs random data into a storable payload, and unpacks it unchanged", () => {
+	it("with shareWith, random data is encoded into a storable form for the log, and decodes unchanged", () => {
 		for (const seed of $range(1, 400)) {
 			const random = new SeededRandom(seed);
 			const attached: Attachments = random.chance(0.5) ? { CKCarried: { MetaTags: fieldsOf(random, 1) } } : {};
@@ -51,7 +51,7 @@ export = () => {
 		}
 	});
 
-	it("the shareWith codec packs changed data identically with and without the previous payload", () => {
+	it("with shareWith, changed data is encoded identically whether or not its previous encoding is reused", () => {
 		for (const seed of $range(1, 200)) {
 			const random = new SeededRandom(seed);
 			const data = fieldsOf(random, 0);
@@ -62,7 +62,7 @@ export = () => {
 		}
 	});
 
-	it("the shareWith codec does not copy data that needs no escaping", () => {
+	it("with shareWith, data that needs no special encoding is not copied", () => {
 		const data = { coins: 1, CKey: "\x01", pets: [{ name: "Rex'" }] };
 		expect(SHARED_CODEC.pack({ data, attached: {} })).to.equal(data);
 		expect(SHARED_CODEC.unpack(data).data).to.equal(data);

@@ -19,8 +19,8 @@ const pointer = { Key: "CKTxn_1", Token: "j1" };
 const pending = { Id: "x1", Data: { n: 3 }, Migrations: [], JobId: "S1" };
 
 export = () => {
-	describe("save", () => {
-		it("writes the data and migrations, refreshes the lock, and keeps the other Meta fields", () => {
+	describe("a session's save", () => {
+		it("writes the data and migrations, renews the lock, and keeps Baton's other fields", () => {
 			const written = writeOf(save(held, { ...id, seq: 5, time: 1100, presence: false, part }));
 			expect(written.Data).to.equal(part.data);
 			expect(written.Meta.Migrations).to.equal(part.migrations);
@@ -34,7 +34,7 @@ export = () => {
 			expect(written.Meta.RefusedTransaction).to.equal("j0");
 		});
 
-		it("without data refreshes only the lock", () => {
+		it("only renews the lock if it has no data", () => {
 			const written = writeOf(save(held, { ...id, seq: 5, time: 1100 }));
 			expect(written.Data).to.equal(held.Data);
 			expect(written.Meta.Migrations).to.equal(held.Meta.Migrations);
@@ -54,7 +54,7 @@ export = () => {
 			expect(decision.write === undefined && decision.keep === "lost" && decision.holder?.jobId).to.equal("S2");
 		});
 
-		it("writes nothing if the lock has its token but comes from a later acquisition", () => {
+		it("writes nothing if the same lock was taken again since its session began", () => {
 			const other = record({ Lock: lock({ Turn: 2 }) }, { Turn: 2 });
 			expect(keepOf(save(other, { ...id, seq: 9, time: 1100, part }))).to.equal("lost");
 		});
@@ -85,8 +85,8 @@ export = () => {
 		});
 	});
 
-	describe("release", () => {
-		it("writes the final data, removes the lock, sets ReleasedToken and keeps Meta.Turn", () => {
+	describe("a session's release", () => {
+		it("writes the final data, removes the lock, and records which session released it", () => {
 			const written = writeOf(release(held, { ...id, seq: 5, part }));
 			expect(written.Lock).to.equal(undefined);
 			expect(written.Data).to.equal(part.data);
@@ -113,7 +113,7 @@ export = () => {
 			expect(keepOf(release(traded, { ...id, seq: 1, part }))).to.equal("unresolved");
 		});
 
-		it("recognizes on a retry that it is already stored, by ReleasedToken and Meta.Turn", () => {
+		it("recognizes on a retry that it is already stored", () => {
 			const released = record({}, { ReleasedToken: "t1" });
 			expect(keepOf(release(released, { ...id, seq: 5, part }))).to.equal("mine");
 			expect(keepOf(release(released, { token: "t1", turn: 2, seq: 5, part }))).to.equal("lost");
@@ -132,7 +132,7 @@ export = () => {
 	describe("rule 4.2: the first write of a session that a rejoin took over during its release", () => {
 		const fresh = { token: "t9", turn: 2, seq: 1, adopts: { jobId: "S1", from: [{ token: "t1", turn: 1 }] } };
 
-		it("replaces the old session's lock and increments Meta.Turn", () => {
+		it("replaces the old session's lock, and counts as a new session", () => {
 			const written = writeOf(save(held, { ...fresh, time: 1100, part }));
 			expect(written.Lock?.JobId).to.equal("S1");
 			expect(written.Lock?.Token).to.equal("t9");
@@ -141,14 +141,14 @@ export = () => {
 			expect(written.Meta.Turn).to.equal(2);
 		});
 
-		it("locks the record again and clears ReleasedToken if the old release was stored (rule 4.3)", () => {
+		it("locks the record again if the old release was stored (rule 4.3)", () => {
 			const written = writeOf(save(record({}, { ReleasedToken: "t1" }), { ...fresh, time: 1100, part }));
 			expect(written.Lock?.Token).to.equal("t9");
 			expect(written.Meta.Turn).to.equal(2);
 			expect(written.Meta.ReleasedToken).to.equal(undefined);
 		});
 
-		it("reports a lost lock if Meta.Turn shows that others have locked the record in between", () => {
+		it("reports a lost lock if other sessions have locked the record in between", () => {
 			const moved = record({ Lock: lock({ Turn: 3 }) }, { Turn: 3 });
 			expect(keepOf(save(moved, { ...fresh, time: 1100, part }))).to.equal("lost");
 			const released = record({}, { Turn: 3, ReleasedToken: "t1" });

@@ -7,7 +7,7 @@ function kindOf(value: unknown): Shape["kind"] {
 
 export = () => {
 	describe("a malformed record is distinguished from a missing one, so defaults never replace it", () => {
-		it("shapeOf classifies a value as missing, a Baton record or something else", () => {
+		it("a stored value is classified as missing, a Baton record or something else", () => {
 			expect(kindOf(undefined)).to.equal("nothing");
 			expect(kindOf(record())).to.equal("record");
 			expect(kindOf(record({ Lock: lock() }))).to.equal("record");
@@ -29,7 +29,7 @@ export = () => {
 			expect(kindOf({ Meta: { Turn: 0, Migrations: [] } })).to.equal("other");
 		});
 
-		it("a record with an unknown field, or an incomplete or invalid Meta, is malformed", () => {
+		it("a record with an unknown top-level field, or with incomplete or invalid fields of Baton's, is malformed", () => {
 			expect(kindOf({ ...record(), Extra: 1 })).to.equal("other");
 			expect(kindOf({ Data: 1 })).to.equal("other");
 			expect(kindOf({ Data: 1, Meta: { Turn: 1 } })).to.equal("other");
@@ -40,7 +40,7 @@ export = () => {
 			expect(kindOf(record({}, { Migrations: [1] as never }))).to.equal("other");
 		});
 
-		it("a record with an invalid Lock is malformed", () => {
+		it("a record with an invalid session lock is malformed", () => {
 			const bad = [
 				{ JobId: "" },
 				{ Token: 5 },
@@ -57,7 +57,7 @@ export = () => {
 			expect(kindOf(record({ Lock: lock({ Tx: true, Presence: false }) }))).to.equal("record");
 		});
 
-		it("a record with an invalid Meta.Written is malformed", () => {
+		it("a record with an invalid time of its holder's last write is malformed", () => {
 			const note = { Turn: 1, Seq: 2, Time: 900.5 };
 			expect(kindOf(record({}, { Written: note }))).to.equal("record");
 			for (const bad of [5, {}, { ...note, Turn: -1 }, { ...note, Seq: "2" }, { ...note, Time: "now" }]) {
@@ -65,7 +65,7 @@ export = () => {
 			}
 		});
 
-		it("a record with invalid transaction ids, tokens, flush numbers or Pending is malformed", () => {
+		it("a record with invalid information about its commits, releases or flushes is malformed", () => {
 			expect(kindOf(record({}, { TransactionIds: "x" as never }))).to.equal("other");
 			expect(kindOf(record({}, { ReleasedToken: 5 as never }))).to.equal("other");
 			expect(kindOf(record({}, { RefusedTransaction: false as never }))).to.equal("other");
@@ -74,7 +74,7 @@ export = () => {
 			expect(kindOf(record({ Pending: { Id: "x" } as never }))).to.equal("other");
 		});
 
-		it("a record is valid with a corrupt trade pointer, but not with both a pointer and a pending transaction", () => {
+		it("a record is valid with a corrupt pointer to a journal, but not if it is in both a trade and a transaction", () => {
 			expect(kindOf(record({}, { PendingTransaction: "junk" as never }))).to.equal("record");
 			const Pending = { Id: "x", Data: 1, Migrations: [], JobId: "S1" };
 			expect(kindOf(record({ Pending }))).to.equal("record");

@@ -189,7 +189,7 @@ export = () => {
 			expect(new Validator().validate({ map: buffer.create(3_000_000) }).ok).to.equal(true);
 		});
 
-		it("Validator.copy clones buffers, and reuses the tables that contain none", () => {
+		it("are cloned when the data is copied, while tables without buffers are reused", () => {
 			const validator = new Validator();
 			const value = bag();
 			expect(validator.validate(value).ok).to.equal(true);
@@ -202,7 +202,7 @@ export = () => {
 			expect(validator.copy(value.plain)).to.equal(value.plain);
 		});
 
-		it("Validator.copy also clones a buffer inside a table that was validated earlier", () => {
+		it("are cloned in a copy even if their table was validated earlier", () => {
 			const validator = new Validator();
 			const { inner } = bag();
 			expect(validator.validate(inner).ok).to.equal(true);

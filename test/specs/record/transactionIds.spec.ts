@@ -20,7 +20,7 @@ export = () => {
 	});
 
 	for (const last of ["trade", receiptId("P")]) {
-		it(`mayHaveDropped returns true once the id "${last}" is no longer among a record's last 200`, () => {
+		it(`the id "${last}" counts as possibly forgotten once it is no longer among a record's last 200`, () => {
 			const after = (count: number) => record({}, { TransactionIds: withAllIds([last], listOf(count)) });
 			const answers = [0, 199, 200, 201].map((count) => mayHaveDropped(after(count), [last]));
 			same(answers.join(), "false, false, true, true", "the answers");

@@ -150,7 +150,7 @@ export = () => {
 					);
 				});
 
-				it("a crashed server's changes are saved and its server list entry removed, even if ListKeysAsync fails [long]", () => {
+				it("a crashed server's changes are saved and its cleanup finishes, even if ListKeysAsync fails [long]", () => {
 					withBuilds(builds, (first, second, world) => {
 						world.faults.add({ service: "DataStore", op: "ListKeysAsync", effect: "failBefore" });
 						const isListed = () =>

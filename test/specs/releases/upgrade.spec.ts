@@ -64,7 +64,7 @@ export = () => {
 		});
 	}
 
-	it("version 47c3ce2 saves a crashed current server's changes, and a current server then removes it from the server list [long]", () => {
+	it("version 47c3ce2 saves a crashed current server's changes, and a current server then finishes the cleanup [long]", () => {
 		withBuilds(["today", "47c3ce2"], (fresh, old, world) => {
 			fresh.change(fresh.join().profile, (data) => plus(data, 9));
 			world.wait(5);

@@ -60,7 +60,7 @@ export = () => {
 				});
 			});
 
-			it("rule S22: an idle Baton session refreshes LastUpdate often enough that old servers do not treat it as crashed", () => {
+			it("rule S22: an idle Baton session writes often enough that old servers do not treat it as crashed", () => {
 				mixed(library, (scene) => {
 					const session = scene.play(scene.baton, "a");
 					for (let look = 0; look < 100; look++) {

@@ -79,7 +79,7 @@ export = () => {
 		});
 	}
 
-	it("the drop-in distinguishes NaN from a string equal to Baton's escape code for NaN, in Data and metadata", () => {
+	it("the drop-in distinguishes NaN from the string that Baton logs for NaN, in Data and metadata", () => {
 		simulate({}, (world) => {
 			const { server, start } = dropIn(world);
 			const profile = start();
@@ -106,7 +106,7 @@ export = () => {
 		});
 	});
 
-	it("check, migrations and peek never see the internal CKCarried field from a crashed drop-in's log", () => {
+	it("check, migrations and peek never see Baton's internal fields from a crashed drop-in's log", () => {
 		simulate({}, (world) => {
 			const first = dropIn(world);
 			const profile = first.start();
@@ -128,7 +128,7 @@ export = () => {
 	});
 
 	for (const how of ["trade", "transaction"]) {
-		it(`a ${how} preserves strings that resemble Baton's escape codes, whenever its server crashes`, () => {
+		it(`a ${how} preserves strings that resemble those that Baton reserves, whenever its server crashes`, () => {
 			const endings = new Set<boolean>();
 			for (const tenths of $range(0, 16, 2)) {
 				simulate({}, (world) => {

@@ -28,7 +28,7 @@ function stock(world: World, fields: Data, key = KEY): void {
 }
 
 export = () => {
-	it("rule S25: with shareWith, signals, purchases, leaderboards and transactions see the data without Baton's escaping", () => {
+	it("rule S25: with shareWith, signals, purchases, leaderboards and transactions see the data as the game wrote it", () => {
 		simulate({}, (world) => {
 			stock(world, odd());
 			stock(world, odd(), "guild");
@@ -82,7 +82,7 @@ export = () => {
 		});
 	});
 
-	it("with shareWith, a migration may write a string that resembles an escape code into data that has a buffer", () => {
+	it("with shareWith, a migration may write a string that Baton reserves into data that has a buffer", () => {
 		simulate({}, (world) => {
 			const bytes = () => ({ bytes: buffer.fromstring("ab"), name: NAN });
 			stock(world, { pet: { name: "Rex" }, box: bytes() });
@@ -131,7 +131,7 @@ export = () => {
 			["a message", odd],
 			["the desk", clashing],
 		] as const) {
-			it(`${who === "a message" ? who : "the admin CLI"} keeps a crashed ${how} atomic, and preserves data that needs escaping`, () => {
+			it(`${who === "a message" ? who : "the admin CLI"} keeps a crashed ${how} atomic, and preserves data that resembles Baton's reserved names`, () => {
 				const endings = new Set<boolean>();
 				for (const nth of $range(1, 5)) {
 					simulate({}, (world) => {
@@ -214,7 +214,7 @@ export = () => {
 		["fields", clashing],
 		["a list", () => [GAP, undefined, 0 / 0, NAN]],
 	] as const) {
-		it(`ProfileService's meta tags and global updates preserve values that need escaping (Data: ${shape})`, () => {
+		it(`ProfileService's meta tags and global updates preserve values that resemble Baton's reserved names (Data: ${shape})`, () => {
 			simulate({}, (world) => {
 				const serve = () => {
 					const server = world.startServer();
@@ -251,7 +251,7 @@ export = () => {
 		});
 	}
 
-	it("a rejoin during a failing release preserves the user ids and data that needs escaping", () => {
+	it("a rejoin during a failing release preserves the user ids, and data that resembles Baton's reserved names", () => {
 		simulate({}, (world) => {
 			const { server, start } = dropIn(world);
 			const profile = start();

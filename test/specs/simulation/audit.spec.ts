@@ -40,7 +40,7 @@ function verdictOn({ stored, told }: Sale): string {
 
 // The judge of the impatient players.
 export = () => {
-	it("the random search detects a half-saved trade in the totals of both coins and pets", () => {
+	it("the checker of the fault tests detects a half-saved trade in the totals of both coins and pets", () => {
 		expect(verdictOn({ stored: ["seller", "buyer"], told: "committed" })).to.equal("");
 		expectText(verdictOn({ stored: ["buyer"], told: "unknown" }), "10 coins have vanished");
 		expectText(verdictOn({ stored: ["buyer"], told: "unknown" }), "pet 1 is copied");
@@ -48,7 +48,7 @@ export = () => {
 		expectText(verdictOn({ stored: ["seller"], told: "unknown" }), "pet 1 has vanished");
 	});
 
-	it("the random search never excuses a wrong result or a half-saved trade", () => {
+	it("the checker of the fault tests never excuses a wrong result or a half-saved trade", () => {
 		expect(verdictOn({ stored: [], told: "unknown" })).to.equal("");
 		expectText(verdictOn({ stored: [], told: "committed" }), "called committed");
 		expectText(verdictOn({ stored: ["seller", "buyer"], told: "failed" }), "called failed");

@@ -39,8 +39,8 @@ function pend(desk: Desk): void {
 }
 
 export = () => {
-	describe("the random search's checks", () => {
-		it("I1: accept consecutive sessions, and a recovery's write that keeps the lock's sequence number", () => {
+	describe("the checker of Baton's randomized fault tests", () => {
+		it("rule I1: accepts consecutive sessions, and another server's recovery write that leaves the lock unchanged", () => {
 			says("", (desk) => {
 				desk.write(desk.record(desk.lock("a")));
 				desk.write(desk.record(desk.lock("a", { Seq: 1 })));
@@ -57,14 +57,14 @@ export = () => {
 			});
 		});
 
-		it("I2: let a transaction's lock be taken after its own lifetime, which is 10 s by default", () => {
+		it("rule I2: lets a transaction's lock be taken after its own lifetime, which is 10 s by default", () => {
 			says("", takenAt(4, { Tx: true, Expires: 4 }));
 			says("a transaction's lock was taken at the age of 3 s", takenAt(3, { Tx: true, Expires: 4 }));
 			says("", takenAt(10, { Tx: true }));
 			says("a transaction's lock was taken at the age of 9 s", takenAt(9, { Tx: true }));
 		});
 
-		it("I2: let a lock without heartbeats be taken at the configured age, and a crashed server's at any age", () => {
+		it("rule I2: lets a lock without heartbeats be taken at the configured age, and a crashed server's at any age", () => {
 			const soon = ({ oracle }: Desk): void => {
 				oracle.staleSeconds = 30;
 			};
@@ -78,7 +78,7 @@ export = () => {
 			);
 		});
 
-		it("I4: accept edits that are stored in order, including lockless ones under a session lock", () => {
+		it("rule I4: accepts edits that are stored in order, including lockless ones under a session lock", () => {
 			says("", (desk) => {
 				const first = desk.deposit(1);
 				desk.write(desk.record(desk.lock("a"), { deposits: [first] }));
@@ -90,7 +90,7 @@ export = () => {
 			});
 		});
 
-		it("I4, I11: report a load of a record that does not exist, and a read of an edit that is not stored", () => {
+		it("rules I4, I11: reports a load of a record that does not exist, and a read of an edit that is not stored", () => {
 			says("a load sees a record that is not stored", ({ oracle }) =>
 				oracle.expectSame(KEY, NEW_WALLET, "a load"),
 			);
@@ -103,7 +103,7 @@ export = () => {
 			says("a read sees deposit 1, which is not stored", read([]));
 		});
 
-		it("I7: accept a journal or marker that is recreated with another outcome if no record depends on it", () => {
+		it("rule I7: accepts a journal or marker that is recreated with another outcome if no record depends on it", () => {
 			says("", (desk) => {
 				desk.marker("tx", "committed");
 				desk.marker("tx", undefined);
@@ -118,7 +118,7 @@ export = () => {
 			});
 		});
 
-		it("I7: report a trade whose outcome changes while records point to its journal", () => {
+		it("rule I7: reports a trade whose outcome changes while records point to its journal", () => {
 			says(
 				"the journal said Aborted, and now Preparing; trade CKTxn_guid was aborted, and now is not",
 				(desk) => {
@@ -130,7 +130,7 @@ export = () => {
 			);
 		});
 
-		it("I8: allow the removal of an aborted marker at any time, and of a journal once no record points to it", () => {
+		it("rule I8: allows the removal of an aborted marker at any time, and of a journal once no record points to it", () => {
 			says("", (desk) => {
 				pend(desk);
 				desk.marker("tx", "aborted");
@@ -146,7 +146,7 @@ export = () => {
 			});
 		});
 
-		it("I5, I6, I10: accept a trade that commits and says so, and either outcome of an undecided one", () => {
+		it("rules I5, I6, I10: accepts a saved trade that returned committed, and either outcome of one that returned undecided", () => {
 			const commit = (desk: Desk): void => {
 				begin(desk);
 				desk.journal("Preparing", [1]);
@@ -164,7 +164,7 @@ export = () => {
 			});
 		});
 
-		it("I10: let a record drop a closed lockless profile's flush number, and the oldest of 200 trade ids", () => {
+		it("rule I10: lets a record forget a closed lockless profile's last flush, and the oldest of 200 trade ids", () => {
 			const ids = (from: number, to: number): Array<string> => {
 				const all = new Array<string>();
 				for (let index = from; index <= to; index++) all.push(`id ${index}`);

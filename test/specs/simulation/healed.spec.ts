@@ -61,7 +61,7 @@ function acquireLate(lobby: Lobby, store: string, key: string): void {
 }
 
 export = () => {
-	describe("once the faults have ended, the random search", () => {
+	describe("once the faults have ended, the checker of the fault tests", () => {
 		it("reports nothing for a player who joined, earned coins and left", () => {
 			expect(
 				healed((lobby, { oracle }) => {
@@ -93,7 +93,7 @@ export = () => {
 			expect(landing(150)).to.equal("");
 		});
 
-		it("I4: reports an edit that is never saved", () => {
+		it("rule I4: reports an edit that is never saved", () => {
 			const said = healed(({ server }, { oracle }) => {
 				oracle.edits.made(server, LEFT, 1);
 				oracle.world.wait(5);
@@ -101,7 +101,7 @@ export = () => {
 			expectText(said, "Player_9: edit 1 of S1, made at 20.000, is in no write by 25.000");
 		});
 
-		it("I13: reports a call that never returns", () => {
+		it("rule I13: reports a call that never returns", () => {
 			expect(
 				healed((lobby, { oracle }) => {
 					const operation = oracle.operations.begin("trade", lobby.server, 0);
@@ -111,7 +111,7 @@ export = () => {
 			).to.equal("Player_9: operation 1 on S1 is never answered");
 		});
 
-		it("I14: reports a transaction or trade that is left in a record, and a marker that no record needs", () => {
+		it("rule I14: reports a transaction or trade that is left in a record, and a marker that no record needs", () => {
 			expect(
 				healed((lobby, { oracle }) => {
 					const Pending = { Id: "tx", Data: NEW_WALLET, Migrations: [], JobId: lobby.server.jobId };
@@ -133,7 +133,7 @@ export = () => {
 			).to.equal("CK: 0 journals and 1 markers are left behind in calm");
 		});
 
-		it("I14: reports a lock that a running server knows of but has no profile for", () => {
+		it("rule I14: reports a lock that a running server knows of but has no profile for", () => {
 			expect(
 				healed(({ server }) => {
 					// As a load would, which then forgets it.
@@ -146,7 +146,7 @@ export = () => {
 			).to.equal("Player_9: S1 keeps a lock that it has no profile for");
 		});
 
-		it("I13: reports a call that fails without a fault, unless that error is allowed", () => {
+		it("rule I13: reports a call that fails without a fault, unless that error is allowed", () => {
 			const cause = new BatonError("released", "it is released");
 			expect(healed((lobby) => lobby.expectCalm(LEFT, cause, ["released"]))).to.equal("");
 			expect(healed((lobby) => lobby.expectCalm(LEFT, cause, []))).to.equal(
@@ -154,7 +154,7 @@ export = () => {
 			);
 		});
 
-		it("I3: reports a lock handoff that no load has requested", () => {
+		it("rule I3: reports a lock handoff that no load has requested", () => {
 			const handOver = (isEntered: boolean) =>
 				healed((lobby, rules) => {
 					const { world } = rules.oracle;
@@ -175,7 +175,7 @@ export = () => {
 	});
 
 	// Each of these was taken for a fault of Baton's once.
-	describe("at the end of a game, the random search", () => {
+	describe("at the end of a game, the checker of the fault tests", () => {
 		for (const [what, store, key, count] of [
 			["a session of a user", WALLETS, "Player_1", "late acquire cleared for the next join"],
 			["a session of a guild", GUILDS, "Guild_1", "late acquire of a guild went by age"],

@@ -128,7 +128,7 @@ function draws<V>(good: V, bad: V, text: string, play: (value: V, stage: Stage, 
 }
 
 export = () => {
-	describe("the random search's deadlines", () => {
+	describe("the deadlines that the fault tests check", () => {
 		it("an edit must be in the write-ahead log within 4 s, even if its server never crashes", () => {
 			draws(3.9, 4.1, "is in no write by", (seconds, stage, world) => {
 				stage.edit();
@@ -190,7 +190,7 @@ export = () => {
 		});
 	});
 
-	describe("the random search's check for unsaved edits", () => {
+	describe("the fault tests' check for unsaved edits", () => {
 		it("an edit is saved within 200 s after the faults end, even if the game stops sooner", () => {
 			draws(199, 201, "is not saved 200 s after", (seconds, stage, world) => {
 				stage.edit(A, NO_TAILS);
@@ -298,7 +298,7 @@ export = () => {
 		});
 	});
 
-	describe("the random search's check of the order of writes", () => {
+	describe("the fault tests' check of the order of writes", () => {
 		it("a save may overtake the log only with a warning, and only if the log is failing or large", () => {
 			const saveAhead = (cause: string, warns: boolean, stage: Stage): void => {
 				stage.edit(A, { ...SESSION, bytes: cause === "size" ? 600_000 : 490_000 });
@@ -341,7 +341,7 @@ export = () => {
 		});
 	});
 
-	describe("the random search's check of loads", () => {
+	describe("the fault tests' check of loads", () => {
 		const crashed = (stage: Stage): void => {
 			stage.edit();
 			stage.generation(A, [1]);

@@ -39,7 +39,7 @@ function send({ s1 }: Desk, key = KEY, server = s1): void {
 }
 
 export = () => {
-	describe("I1, fencing: the random search reports", () => {
+	describe("rule I1, old sessions write nothing: the checker of the fault tests reports", () => {
 		it("a record that is removed", () => {
 			breaks("the record was removed", opened, (desk) => desk.world.store(WALLETS).remove(KEY));
 		});
@@ -113,7 +113,7 @@ export = () => {
 		});
 	});
 
-	describe("I2, a running server keeps its locks: the random search reports", () => {
+	describe("rule I2, a running server keeps its locks: the checker of the fault tests reports", () => {
 		const flagged = (desk: Desk): void => desk.write(desk.record(desk.lock("a", { Presence: true })));
 
 		it("a lock that is taken from a server that sends heartbeats", () => {
@@ -177,7 +177,7 @@ export = () => {
 		});
 	});
 
-	describe("I4, confirmed edits are durable: the random search reports", () => {
+	describe("rule I4, confirmed edits are durable: the checker of the fault tests reports", () => {
 		const withDeposit = (desk: Desk): void => {
 			const id = desk.deposit(1);
 			desk.write(desk.record(desk.lock("a"), { deposits: [id] }));
@@ -275,7 +275,7 @@ export = () => {
 		});
 	});
 
-	describe("I6, I11, all readers agree: the random search reports", () => {
+	describe("rules I6, I11, all readers agree: the checker of the fault tests reports", () => {
 		it("a load that returns other data than is stored", () => {
 			breaks(
 				"a load sees 0 deposits, 0 operations, 99 coins",
@@ -310,7 +310,7 @@ export = () => {
 		});
 	});
 
-	describe("I7, I8, a commit's outcome is final and stays readable: the random search reports", () => {
+	describe("rules I7, I8, a commit's outcome is final and stays readable: the checker of the fault tests reports", () => {
 		it("a marker or journal whose outcome is overwritten", () => {
 			breaks(
 				"the marker said aborted, and now committed",
@@ -362,7 +362,7 @@ export = () => {
 		});
 	});
 
-	describe("I6, I9, commits are atomic and conserve items: the random search reports", () => {
+	describe("rules I6, I9, commits are atomic and conserve items: the checker of the fault tests reports", () => {
 		it("a trade that only one player's record has", () => {
 			breaks("operation 1 changed 1 of 2 records", prepared, (desk) =>
 				desk.write(desk.record(desk.lock("a", { Seq: 1 }), { operations: [1] })),
@@ -414,7 +414,7 @@ export = () => {
 		});
 	});
 
-	describe("I5, I10, results are true and changes apply once: the random search reports", () => {
+	describe("rules I5, I10, results are true and changes apply once: the checker of the fault tests reports", () => {
 		it("a commit that returns success without being stored, or failure although it is stored then or later", () => {
 			const operation = ({ oracle }: Desk) => oracle.operations.all[0];
 			breaks("operation 1 is called committed, and 0 of 2 have it", prepared, (desk) =>
@@ -482,7 +482,7 @@ export = () => {
 		});
 	});
 
-	describe("one write per key at a time: the random search reports", () => {
+	describe("one write per key at a time: the checker of the fault tests reports", () => {
 		const hang = ({ world }: Desk): void => {
 			world.faults.add({ service: "DataStore", key: KEY, effect: "hang", count: 1 });
 		};
@@ -531,7 +531,7 @@ export = () => {
 		});
 	});
 
-	describe("messages: the random search reports", () => {
+	describe("messages: the checker of the fault tests reports", () => {
 		const letter = ({ oracle, s1 }: Desk, isPlain = true) =>
 			oracle.letters.begin({ key: KEY, server: s1, isPlain }).id;
 		const inbox = (...ids: ReadonlyArray<number>) => ({

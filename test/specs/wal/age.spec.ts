@@ -78,7 +78,7 @@ export = () => {
 		});
 	});
 
-	describe("erasing a player whose server has a DataStore log", () => {
+	describe("erasing a player whose server also keeps its log in a DataStore", () => {
 		it("never leaves another player's changes unlogged for more than 4 s [long]", () => {
 			for (let at = 1; at <= 30; at += 4) {
 				const body = (town: Town) => {
@@ -93,7 +93,7 @@ export = () => {
 			}
 		});
 
-		it("does not force that server to reopen the DataStore log if the changes are in MemoryStore", () => {
+		it("does not interrupt that server's DataStore log if the changes are in MemoryStore", () => {
 			withTown(3, (town, world) => {
 				const { O } = town.spill()!;
 				const tool = new Game(world);
@@ -137,7 +137,7 @@ export = () => {
 			});
 		});
 
-		it("closes that log if the server runs version 47c3ce2, which ignores the list of erased players", () => {
+		it("blocks further writes to that log if the server runs version 47c3ce2, which could log the player again", () => {
 			play((tool, world) => {
 				const old = new Game(world, { release: "47c3ce2" }).attach();
 				old.join(1);

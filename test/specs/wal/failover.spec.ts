@@ -89,7 +89,7 @@ export = () => {
 		}
 	});
 
-	it("rule T3.4: profiles are saved every minute while the MemoryStore log cannot be updated to point to the DataStore log", () => {
+	it("rule T3.4: profiles are saved every minute while MemoryStore cannot record that the log has moved to the DataStore", () => {
 		withTown(3, (town, world) => {
 			world.faults.add({ ...DOWN, store: TAILS_NAME });
 			playFor(town, 130);
@@ -97,7 +97,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.5: a server without MemoryStore renews its locks and reopens its log if another server has closed that log", () => {
+	it("rule T4.5: a server without MemoryStore renews its locks and resumes logging after being mistaken for crashed", () => {
 		withTown(3, (town, world) => {
 			town.server.partition("MemoryStore");
 			playFor(town, 15);
@@ -109,7 +109,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.10: crash cleanup does not close the DataStore log of a running server that has only lost MemoryStore", () => {
+	it("rule T5.10: crash cleanup does not block the DataStore log of a running server that has only lost MemoryStore", () => {
 		withTown(3, (town, world) => {
 			town.server.partition("MemoryStore");
 			playFor(town, 15);

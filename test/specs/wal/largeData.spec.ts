@@ -164,7 +164,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.15: a shutdown writes no log so close to 4 MB that recovery could not mark it as closed [long]", () => {
+	it("rule T5.15: a shutdown's log stays far enough below 4 MB for the recovering server to write to that key [long]", () => {
 		inPlaza("driver", (plaza, world) => {
 			const seats = [ANN, BOB].map(plaza.join);
 			world.faults.add({ service: "DataStore", store: STORE, server: plaza.server, effect: "failBefore" });

@@ -96,7 +96,7 @@ export = () => {
 	});
 
 	for (const unsaved of [0, 4]) {
-		it(`rule T4a.3: a slow release overtaken by a handoff through the log does not report lock_lost (${unsaved} unsaved coins)`, () => {
+		it(`rule T4a.3: a slow release reports no lock_lost if the next server got its data from the log (${unsaved} unsaved coins)`, () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { profile } = servers.settle(s1, 5, unsaved);
@@ -112,7 +112,7 @@ export = () => {
 	}
 
 	for (const latency of PROFILES) {
-		describe(`a holder whose DataStore writes fail hands off through its log (latency: ${latency})`, () => {
+		describe(`a holder whose DataStore writes fail passes the lock and data on through its log (latency: ${latency})`, () => {
 			for (const [how, fault] of OUTAGES) {
 				it(`the next server loads all changes within 6 s if the holder's writes ${how}`, () => {
 					withServers({ profile: latency }, (servers, world) => {
@@ -172,7 +172,7 @@ export = () => {
 		});
 	});
 
-	it("a profile without unsaved changes is also handed off through the log while the holder's writes fail", () => {
+	it("a holder whose DataStore writes fail also hands off a profile without unsaved changes", () => {
 		withServers({}, (servers, world) => {
 			servers.settle(servers.s1, 5);
 			servers.s1.fault({ op: "UpdateAsync", effect: "failBefore" });
@@ -180,7 +180,7 @@ export = () => {
 		});
 	});
 
-	it("a handoff through the log works again after the log has recovered from an outage", () => {
+	it("a holder that cannot save can hand off players again once its log has recovered from an outage", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const { profile } = servers.settle(s1, 5, 1);
@@ -198,7 +198,7 @@ export = () => {
 		});
 	});
 
-	it("a handoff through the log finishes within 10 s if the holder's first log write fails", () => {
+	it("a holder that cannot save hands off a player within 10 s even if its first log write fails", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			stall(servers);
@@ -213,7 +213,7 @@ export = () => {
 	});
 
 	describe("a holder whose DataStore writes fail keeps the lock", () => {
-		it("while its log fails too, and a player who rejoins it gets the same profile", () => {
+		it("while its log fails too, and a player who returns to that server gets the same profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { player, profile, outage } = stall(servers);
@@ -247,7 +247,7 @@ export = () => {
 		});
 	});
 
-	it("a release stays in the log until the DataStore has accepted it together with the data", () => {
+	it("a holder that cannot save keeps offering the lock in its log until the release is saved with the data", () => {
 		withServers({}, (servers, world) => {
 			const { s1 } = servers;
 			const outage = released(servers, world);
@@ -261,8 +261,8 @@ export = () => {
 		});
 	});
 
-	describe("a player who rejoins a holder that could write the release only to its log", () => {
-		it("gets the profile once the DataStore works, and other servers can no longer use that logged release", () => {
+	describe("a player who returns to a holder that cannot save, and has offered the lock to other servers,", () => {
+		it("gets the profile once the DataStore works, and other servers can no longer take the lock", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const outage = released(servers, world);
@@ -318,7 +318,7 @@ export = () => {
 			});
 		});
 
-		it("also fails to load with already_loaded if the response to that log write was lost", () => {
+		it("also fails to load with already_loaded if the holder cannot tell whether its offer was stored", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { player } = stall(servers);
@@ -333,7 +333,7 @@ export = () => {
 			});
 		});
 
-		it("gets a new lock, which another server cannot take by means of the old logged release", () => {
+		it("gets a new lock, which another server cannot take by means of the old offer", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = released(servers, world);
@@ -370,7 +370,7 @@ export = () => {
 		});
 	});
 
-	it("the next server loads all changes if the holder crashes after logging a release whose reply was lost", () => {
+	it("the next server loads all changes if a holder that cannot save crashes after offering it the lock", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			released(servers, world);
@@ -392,7 +392,7 @@ export = () => {
 		});
 	});
 
-	it("a third server loads all changes if the second crashes right after a handoff through the log", () => {
+	it("a third server loads all changes if the second crashes right after a handoff from a holder that cannot save", () => {
 		withServers({}, (servers, world) => {
 			const { s2, s3 } = servers;
 			stall(servers);
@@ -403,7 +403,7 @@ export = () => {
 		});
 	});
 
-	it("a shutdown whose saves fail logs no release, and its players are recovered as after a crash", () => {
+	it("a shutdown whose saves fail offers no lock unasked, and its players are recovered as after a crash", () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const friend = s1.join(8);
@@ -423,7 +423,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4a.1: a profile no longer counts as released in the log once a later log write omits the release", () => {
+	it("rule T4a.1: a holder that cannot save no longer offers a lock once it has written its log without that offer", () => {
 		withServers({}, ({ s1 }) => {
 			const tails: Array<StoredTail> = [{ L: [], R: true }];
 			const source = { collect: () => tails.pop(), confirm: () => {} } as TailSource;
@@ -441,7 +441,7 @@ export = () => {
 	for (const effect of ["loseAnswer", "failBefore"] as const)
 		for (const releasesAgain of [false, true]) {
 			if (effect === "failBefore" && !releasesAgain) continue;
-			it(`rule T4a.3: an old release in the log does not hide the changes in a later ${releasesAgain ? "release" : "DataStore log"} (${effect})`, () => {
+			it(`rule T4a.3: a holder's old offer of a lock does not hide the changes in a later ${releasesAgain ? "release" : "DataStore log"} (${effect})`, () => {
 				playPets((shop, other, world) => {
 					const outage = shop.outage();
 					shop.start(() => shop.of(CAT).edit((data) => (data.plot = "x".rep(50_000))));

@@ -49,7 +49,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.2: reopening a DataStore log that another server has closed keeps the logged changes", () => {
+	it("rule T5.2: a server that was mistaken for crashed keeps its logged changes when it resumes its DataStore log", () => {
 		withSpill((town, world) => {
 			world.store(TAILS_NAME).set(town.server.jobId, { ...town.spill()!, X: "another" });
 			// The refused generation is no durable write, so the first one is the opening.
@@ -99,7 +99,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: small changes are logged in MemoryStore in format 1, and peek then reads no DataStore log", () => {
+	it("rule T5.4: small changes are logged in MemoryStore in the oldest format, and peek then reads no DataStore log", () => {
 		withTown(3, (town, world) => {
 			town.build(4, 0);
 			town.beat();
@@ -379,7 +379,7 @@ export = () => {
 			});
 		});
 
-		it("T3.3: that fit no log are saved in full, even if the log holds an earlier small change", () => {
+		it("rule T3.3: that fit no log are saved in full, even if the log holds an earlier small change", () => {
 			withTown(3, (town, world) => {
 				town.build(4, 10);
 				town.beat();

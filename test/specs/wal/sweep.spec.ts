@@ -36,7 +36,7 @@ export = () => {
 		});
 	});
 
-	describe("rule T5.10: the background sweep for crashed servers", () => {
+	describe("rule T5.10: the background cleanup of crashed servers", () => {
 		it("saves the logged changes of players who never return, unlocks them, and deletes the log [long]", () => {
 			inBothPlaces((town, world) => {
 				town.server.crash();

@@ -289,7 +289,7 @@ export = () => {
 		});
 	});
 
-	it("rule T4.5: a running server whose log another server has closed reopens it and renews its locks", () => {
+	it("rule T4.5: a running server that was mistaken for crashed resumes its log and renews its locks", () => {
 		play((first, world) => {
 			const second = new Game(world).attach();
 			const { profile } = first.join();
