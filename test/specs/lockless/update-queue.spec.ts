@@ -164,7 +164,7 @@ export = () => {
 			bench.expect(2, 0);
 		});
 
-		it("except that it drops edits whose flush has been unconfirmed for too long, but not those blocked by a lock", () => {
+		it("or drops it if its flush stays unconfirmed for too long, though never for waiting on a lock", () => {
 			const bench = new Bench("w");
 			bench.add(1);
 			bench.setLocked(true);

@@ -54,7 +54,7 @@ export = () => {
 			expect(decision.write === undefined && decision.keep === "lost" && decision.holder?.jobId).to.equal("S2");
 		});
 
-		it("writes nothing if the same lock was taken again since its session began", () => {
+		it("writes nothing if a newer session on the same server has the lock", () => {
 			const other = record({ Lock: lock({ Turn: 2 }) }, { Turn: 2 });
 			expect(keepOf(save(other, { ...id, seq: 9, time: 1100, part }))).to.equal("lost");
 		});

@@ -607,7 +607,7 @@ export = () => {
 			}
 		});
 
-		it("Http over real HTTP, with preconditions ignored: fails closed, nothing is loaded", () => {
+		it("real HTTP: nothing is loaded from a server that ignores preconditions", () => {
 			const url = startWebServer("ignoring");
 			simulate({ seed: 1 }, (world) => {
 				const lobby = new Game(world, { driver: { backend: httpBackend({ url, remove: true }) } }).attach();
@@ -615,7 +615,7 @@ export = () => {
 			});
 		});
 
-		it("Http, over a server that ignores preconditions: fails closed, nothing is loaded", () => {
+		it("Http: nothing is loaded from a server that ignores preconditions", () => {
 			simulate({ seed: 1 }, (world) => {
 				const api = new RecordServer({ ignoresIfMatch: true, ignoresIfNoneMatch: true });
 				world.services.web.serve("https://data.example.com/v1", api.handle);

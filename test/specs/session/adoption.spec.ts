@@ -73,7 +73,7 @@ export = () => {
 				});
 			});
 
-			it("after a failed final save, the load adopts the profile and saves it in one write with a new token", () => {
+			it("after a failed final save, the load resumes the old profile, and one write saves it under a new lock", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = leftWithFailedSave(servers, world);
@@ -95,7 +95,7 @@ export = () => {
 				});
 			});
 
-			it("if an adoption finds the lock gone, the old profile gets lock_lost and the record is loaded anew", () => {
+			it("if the old profile's lock is gone, that profile gets lock_lost and the record is loaded anew", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = leftWithFailedSave(servers, world);
@@ -117,7 +117,7 @@ export = () => {
 				});
 			});
 
-			it("if an adoption's write fails, the profile opens with a warning, and the save is retried", () => {
+			it("if the rejoin's own save fails too, the profile opens with a warning, and the save is retried", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1 } = servers;
 					const before = leftWithFailedSave(servers, world);
@@ -187,7 +187,7 @@ export = () => {
 	}
 
 	describe("rule 4.1: while a failed save is being retried", () => {
-		it("a rejoin skips the retry delay and adopts the profile", () => {
+		it("a rejoin skips the retry delay and resumes the old profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const before = servers.settle(s1, 5, 1);
@@ -268,8 +268,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.2: an adoption handles any result of earlier unconfirmed writes", () => {
-		it("after two adoptions whose writes failed, a save takes over the first session's lock", () => {
+	describe("rule 4.2: a rejoin that resumes the old profile handles any result of earlier unconfirmed writes", () => {
+		it("after two rejoins whose writes failed, a save takes over the first session's lock", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
 				const before = leftWithFailedSave(servers, world);
@@ -311,7 +311,7 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.2: a profile stays closed until its adoption attempt ends", () => {
+	describe("rule 4.2: after a failed release, a profile stays closed until a rejoin's attempt to resume it ends", () => {
 		it("a player who leaves during the attempt and rejoins gets an active profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
@@ -427,7 +427,7 @@ export = () => {
 		});
 	});
 
-	describe("the join's deadline also applies to an adoption", () => {
+	describe("the join's deadline also applies to a rejoin that resumes the old profile", () => {
 		it("if its write hangs, the profile opens after 15 s, and is saved once the DataStore recovers", () => {
 			withServers({}, (servers, world) => {
 				const { s1 } = servers;
@@ -447,7 +447,7 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.5: an adopted profile belongs to the load that adopted it", () => {
+	describe("rule 4.5: a profile that is resumed after a failed release belongs to the new load", () => {
 		it("after a manual load, a release request fires onReleaseRequested and does not end the session", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
@@ -466,7 +466,7 @@ export = () => {
 	});
 
 	describe("MessagingService does not delay a rejoin", () => {
-		it("an adoption completes at once while a release request is pending and PublishAsync hangs", () => {
+		it("the old profile resumes at once while a release request is pending and PublishAsync hangs", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = leftWithFailedSave(servers, world);
@@ -482,8 +482,8 @@ export = () => {
 		});
 	});
 
-	describe("rule 4.2: a release request with the old token does not end an adopted session", () => {
-		it("it gets a reply while the adoption is unsaved, and kicks nobody before or after the save", () => {
+	describe("rule 4.2: a release request for the old lock does not end a session that a rejoin has resumed", () => {
+		it("it gets a reply while the new lock is unsaved, and kicks nobody before or after the save", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const before = leftWithFailedSave(servers, world);

@@ -88,7 +88,7 @@ export = () => {
 		});
 	});
 
-	it("if a load adopts a profile whose release is failing, a reacquire after that release also succeeds", () => {
+	it("if a load resumes a profile whose release is failing, a reacquire after that release also succeeds", () => {
 		playWith({ attach: false }, (host, world) => {
 			const profile = host.load();
 			host.set(profile, 5);

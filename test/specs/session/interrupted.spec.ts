@@ -140,7 +140,7 @@ export = () => {
 			});
 		});
 
-		it("a transaction that reads a profile adopted after an unconfirmed release succeeds and keeps it open", () => {
+		it("a transaction that reads a profile resumed after an unconfirmed release succeeds and keeps it open", () => {
 			play((lobby, world) => {
 				const friend = lobby.join(8).profile;
 				const { player } = lobby.join(7);

@@ -53,7 +53,7 @@ function finish(live: LiveData<Coins>, coins: number): void {
 }
 
 export = () => {
-	it("a change is stable at once, or a frame later if another profile is in a commit", () => {
+	it("a change can be saved at once, or a frame later if another profile is in a commit", () => {
 		alone(({ all: [a, b], begin, after }) => {
 			earn(b);
 			expect(after(0)).to.equal("0/0 1/1 0/0");
@@ -64,7 +64,7 @@ export = () => {
 		});
 	});
 
-	it("batches of edits and commits become stable in the order in which they were made", () => {
+	it("edits and commits become ready to save in the order in which they were made", () => {
 		alone(({ all: [a, b, c], begin, after }) => {
 			begin(a);
 			earn(b, a);

@@ -103,7 +103,7 @@ export = () => {
 			});
 		});
 
-		it("waitForProfile returns released if a manual load has adopted the player's profile", () => {
+		it("waitForProfile returns released if a manual load has resumed the player's profile", () => {
 			play((lobby, world) => {
 				const { player, profile } = lobby.join(7);
 				lobby.set(profile, 5);

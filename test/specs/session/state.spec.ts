@@ -404,7 +404,7 @@ function textOf(state: SessionState): string {
 }
 
 export = () => {
-	it("an undecided session's release waits for the decision if later edits depend on the commit", () => {
+	it("a release waits for an undecided commit if later edits depend on that commit", () => {
 		expect(textOf(transition({ kind: "unsure", why: old }, { kind: "leave", hasEditsOnTop: true }))).to.equal(
 			"frozen sent left",
 		);
