@@ -13,6 +13,7 @@ export const RELEASES = [
 	"eb18529c",
 	"8bfe55f8",
 	"6453bb3d",
+	"7a9aabe6",
 ] as const;
 export type Release = (typeof RELEASES)[number];
 

@@ -77,7 +77,15 @@ export = () => {
 		});
 	});
 
-	for (const release of ["2e3cb52", "7bb660d2", "5aea8c09", "eb18529c", "8bfe55f8", "6453bb3d"] as const) {
+	for (const release of [
+		"2e3cb52",
+		"7bb660d2",
+		"5aea8c09",
+		"eb18529c",
+		"8bfe55f8",
+		"6453bb3d",
+		"7a9aabe6",
+	] as const) {
 		it(`version ${release} recovers scattered changes to array items from the current version's log`, () => {
 			withBuilds(["today", release], (fresh, old, world) => {
 				const [{ profile }] = USERS.map((user) => fresh.join(user));
