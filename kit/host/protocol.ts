@@ -13,6 +13,8 @@ export interface WorkerInput {
 	 * the real clock is stopped, so neither addresses nor garbage collections depend on earlier items.
 	 */
 	readonly isRepeatable?: boolean;
+	/** Compiles the places' scripts at Luau's optimization level 2, as live servers do. Default: level 1, as in Studio. */
+	readonly isOptimized?: boolean;
 	/** The program's named arguments. */
 	readonly argument?: Readonly<Record<string, string>>;
 	/** Replacement sources for modules of the first place, by path. Each set adds one place after `places`. */

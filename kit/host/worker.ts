@@ -52,7 +52,12 @@ async function run(): Promise<void> {
 
 	const engineApi = await openEngineApi();
 	const functions: Record<string, HostFunction> = {
-		...placeFunctions({ place: (number) => places[number - 1] ?? [], runtime, vm: () => vm }),
+		...placeFunctions({
+			place: (number) => places[number - 1] ?? [],
+			runtime,
+			vm: () => vm,
+			isOptimized: input.isOptimized,
+		}),
 		hostEmit: (text: string) => {
 			send({ type: "event", event: JSON.parse(text) });
 		},

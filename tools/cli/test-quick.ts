@@ -7,7 +7,7 @@ import { checkSpecs, selectionOf } from "../suite/specs.ts";
 import { Tally } from "../suite/tally.ts";
 
 // `npm run test:quick` checks all types, lints what has changed since the last run, and runs the specs but for those that
-// tools/host/luau/quick.luau leaves out. It takes the words and --times of `npm test`; they narrow only the specs.
+// tools/host/luau/quick.luau leaves out. It takes the words and flags of `npm test`, which affect only the specs.
 const selection = { ...selectionOf(process.argv.slice(2)), leavesOut: "quick" };
 const tally = new Tally({ onFailures: printFailures });
 
@@ -26,5 +26,5 @@ async function toolLane(): Promise<void> {
 }
 
 await Promise.all([tally.guard("specs", specLane), toolLane()]);
-finish(tally);
+finish(tally, selection.tellsTimes ? Infinity : 0);
 print("npm run test:all also runs the slow specs and the Node tests.");

@@ -1,4 +1,4 @@
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import { run } from "node:test";
 import type { TestEvent } from "node:test/reporters";
 import pLimit from "p-limit";
@@ -34,10 +34,12 @@ async function runFiles(
 	// Node 24 applies the option `timeout` to each test, so it never ends a file with an open handle or a blocked
 	// thread. A signal does, but it covers a whole run, so each file gets its own run.
 	await pLimit(files.some(usesBuilds) ? 1 : 2).map(paths, async (path) => {
+		const started = performance.now();
 		const signal = AbortSignal.timeout(timeoutSeconds * 1000);
 		// The test process inherits this process's TypeScript loader.
 		const events: AsyncIterable<TestEvent> = run({ files: [path], signal, testNamePatterns });
 		for await (const event of events) report.add(event);
+		tally.addTime(relative(root, path), (performance.now() - started) / 1000);
 	});
 	return report.end();
 }

@@ -1,6 +1,6 @@
 import { compileEditedTests, compilePackage, compileTests } from "../lib/compile.ts";
 import { StepFailure } from "../lib/failure.ts";
-import { unbuiltReleases } from "../lib/releases.ts";
+import { compileReleases, type Release, unbuiltReleases } from "../lib/releases.ts";
 import { logProgress, print, printFailures, step } from "../lib/report.ts";
 import { makePlaceWithReleases, makeTestPlace } from "../lib/testPlace.ts";
 import { readDeferred, writeDeferred } from "./deferred.ts";
@@ -12,14 +12,24 @@ import { checkSpecs, type Selection, selectionOf } from "./specs.ts";
 import { Tally } from "./tally.ts";
 import { filesMatching, nodeFilesOf, onlyReadsBuilds, usesBuilds } from "./testFiles.ts";
 
+/** How many files the slow suites list with their times. */
+const SLOWEST_FILES = 20;
+
+/**
+ * Runs the selected specs, and compiles only the releases that they ask for, since each takes half a minute. A spec
+ * ends at the first release that it lacks, so one that needs several takes several passes.
+ */
 async function runSelectedSpecs(tally: Tally, selection: Selection, compile: () => Promise<void>): Promise<void> {
-	// Few specs need an earlier release, and compiling those takes minutes. So the first pass runs without them.
-	const deferred: Array<string> = [];
-	const defer = (name: string) => deferred.push(name);
-	await checkSpecs(tally, await makeTestPlace(compile), unbuiltReleases(), { ...selection, defer });
-	if (deferred.length === 0) return;
-	const { place, missing } = await makePlaceWithReleases(compile);
-	await checkSpecs(tally, place, missing, { ...selection, leavesOut: "deferred", deferred });
+	const outsideHistory = new Set<Release>();
+	for (let pass = selection; ;) {
+		const deferred = new Map<string, Release>();
+		const defer = (name: string, release: Release, file: string): unknown =>
+			outsideHistory.has(release) ? tally.lack(release, file) : deferred.set(name, release);
+		await checkSpecs(tally, await makeTestPlace(compile), unbuiltReleases(), { ...pass, defer });
+		if (deferred.size === 0) return;
+		for (const release of await compileReleases([...new Set(deferred.values())])) outsideHistory.add(release);
+		pass = { ...selection, leavesOut: "deferred", deferred: [...deferred.keys()] };
+	}
 }
 
 async function runSelected(tally: Tally, selection: Selection): Promise<void> {
@@ -81,7 +91,7 @@ export async function runSuite(scope: Scope, args: ReadonlyArray<string>): Promi
 	const tally = new Tally({ onFailures: printFailures });
 	logProgress();
 	await tally.guard("tests", () => (hasWords ? runSelected(tally, selection) : runScope(tally, scope, selection)));
-	finish(tally);
+	finish(tally, selection.tellsTimes ? Infinity : scope === "short" || hasWords ? 0 : SLOWEST_FILES);
 	if (scope === "short" && !hasWords) print("npm run test:all also runs the slow tests, lint and format.");
 }
 

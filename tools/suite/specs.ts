@@ -13,17 +13,20 @@ export type Results = ReadonlyMap<string, ReadonlyArray<SpecResult>>;
 export interface Selection {
 	/** Parts of a spec file's path that all have to be there. */
 	readonly words: ReadonlyArray<string>;
-	/** Whether to tell how long each file took. */
+	/** Whether to list the time of every file, and of every Node test. */
 	readonly tellsTimes: boolean;
+	/** Whether to compile the specs and the library at optimization level 2. */
+	readonly isOptimized: boolean;
 	/** The file of `tools/host/luau` that chooses specs to leave out. */
 	readonly leavesOut?: string;
 	/** Receives each spec that lacks the build of a release. Such a spec then counts neither as skipped nor as failed. */
-	readonly defer?: (name: string) => void;
+	readonly defer?: (name: string, release: Release, file: string) => void;
 	/** The names that `defer` received in the preceding run. */
 	readonly deferred?: ReadonlyArray<string>;
 }
 
 const TIMES = "--times";
+const OPTIMIZE = "--optimize";
 const SLOW_SECONDS = 5;
 /** Each may take a gigabyte. */
 const MOST_WORKERS = 6;
@@ -38,8 +41,8 @@ export function specLimits(): { workers: number; limitSeconds: number } {
 
 /** Reads the arguments of a test command. */
 export function selectionOf(args: ReadonlyArray<string>): Selection {
-	const words = args.filter((word) => word !== TIMES);
-	return { words, tellsTimes: args.includes(TIMES) };
+	const words = args.filter((word) => word !== TIMES && word !== OPTIMIZE);
+	return { words, tellsTimes: args.includes(TIMES), isOptimized: args.includes(OPTIMIZE) };
 }
 
 /** Runs the specs of a place that lacks the builds of the `missing` releases, and counts them. */
@@ -47,7 +50,7 @@ export async function checkSpecs(
 	tally: Tally,
 	place: string,
 	missing: ReadonlyArray<Release>,
-	{ words, tellsTimes, leavesOut, defer, deferred }: Selection,
+	{ words, isOptimized, leavesOut, defer, deferred }: Selection,
 ): Promise<Results> {
 	const results = new Map<string, ReadonlyArray<SpecResult>>();
 	let hasFailed = false;
@@ -57,7 +60,7 @@ export async function checkSpecs(
 		if (release === undefined || !missing.includes(release)) {
 			hasFailed = true;
 			tally.fail({ ...failure, path: sourceOf(failure.path) });
-		} else if (defer !== undefined) defer(failure.name);
+		} else if (defer !== undefined) defer(failure.name, release, sourceOf(failure.path));
 		else tally.lack(release, sourceOf(failure.path));
 	};
 	const run = await step(
@@ -66,6 +69,7 @@ export async function checkSpecs(
 			runSpecs({
 				place,
 				accepts: (path) => matchesWords(sourceOf(path), words),
+				isOptimized,
 				leavesOut,
 				deferred,
 				onFailure,
@@ -83,8 +87,7 @@ export async function checkSpecs(
 	tally.passed += run.passed;
 	tally.skipped += run.skipped;
 	if (run.skipped > 0) note(`${run.skipped} specs are skipped`);
-	if (tellsTimes)
-		for (const { path, seconds } of run.times) note(`${seconds.toFixed(1).padStart(6)} s  ${sourceOf(path)}`);
+	for (const { path, seconds } of run.times) tally.addTime(sourceOf(path), seconds);
 	// The quick run has a stricter limit of its own.
 	for (const { name, seconds } of leavesOut !== "quick" ? run.slowest : [])
 		if (seconds > SLOW_SECONDS) note(`slow: ${seconds.toFixed(1)} s ${name}`);

@@ -20,6 +20,8 @@ export class Tally {
 	public passed = 0;
 	/** Tests that this computer cannot run, and specs that are switched off. */
 	public skipped = 0;
+	/** The real seconds that each test file took, by its path. */
+	private readonly times = new Map<string, number>();
 	private readonly failed: Array<Failure> = [];
 	private readonly lacks: Array<Lack> = [];
 	private readonly needsReleases: boolean;
@@ -38,6 +40,18 @@ export class Tally {
 	/** Notes a comparison that did not run, because its release is not there. */
 	public lack(release: Release, title: string): void {
 		this.lacks.push({ release, title });
+	}
+
+	public addTime(file: string, seconds: number): void {
+		this.times.set(file, (this.times.get(file) ?? 0) + seconds);
+	}
+
+	/** Returns a line for each of the `count` files that took longest. */
+	public slowest(count: number): ReadonlyArray<string> {
+		return [...this.times]
+			.sort(([, a], [, b]) => b - a)
+			.slice(0, count)
+			.map(([file, seconds]) => `${seconds.toFixed(1).padStart(7)} s  ${file}`);
 	}
 
 	/** A step that counts as one test. Answers whether it went well. */
