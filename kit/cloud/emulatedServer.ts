@@ -9,7 +9,8 @@ import { EmulatedScript } from "./script";
 import { CloudServices } from "./services";
 import { EmulatedSignal } from "./signal";
 import { ServiceServer } from "./surroundings";
-import { Runner, Running, createTaskLibrary } from "./tasks";
+import { createTaskLibrary } from "./taskLibrary";
+import { Runner, Running } from "./tasks";
 
 /** What a server uses of the `World`. */
 export interface ServerWorld extends StoreWorld {

@@ -6,6 +6,8 @@ import { Switches } from "./switches";
 /** `RBXScriptConnection`. */
 export class SignalConnection<T extends Array<unknown>> {
 	public Connected = true;
+	/** True while the handler of a `Once` connection, which its fire has disconnected, has yet to run. */
+	public isDue = false;
 
 	public constructor(
 		public readonly callback: (...args: T) => void,
@@ -16,6 +18,7 @@ export class SignalConnection<T extends Array<unknown>> {
 
 	public Disconnect(): void {
 		this.Connected = false;
+		this.isDue = false;
 		this.forget(this);
 	}
 }
@@ -50,8 +53,12 @@ export class EmulatedSignal<T extends Array<unknown>> {
 
 	/** Calls every handler that is connected now. */
 	public fire(...args: T): void {
-		const { deferredSignals, deferDepth } = this.switches;
+		const { deferredSignals, deferDepth, engineRules } = this.switches;
 		for (const connection of [...this.connections]) {
+			if (engineRules && deferredSignals && connection.once) {
+				connection.Disconnect();
+				connection.isDue = true;
+			}
 			if (!deferredSignals) this.call(connection, args);
 			else if (!this.scheduler.deferNested(deferDepth, () => this.call(connection, args))) {
 				this.runner.logError("Maximum event re-entrancy depth exceeded");
@@ -60,7 +67,7 @@ export class EmulatedSignal<T extends Array<unknown>> {
 	}
 
 	private call(connection: SignalConnection<T>, args: T): void {
-		if (!connection.Connected) return;
+		if (!connection.Connected && !connection.isDue) return;
 		if (connection.once) connection.Disconnect();
 		this.runner.startIn(connection.owner, connection.callback, ...args);
 	}

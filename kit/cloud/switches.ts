@@ -8,6 +8,11 @@
 export interface Switches {
 	/** Waits end on frames of 1/60 s (true), or exactly when due. [docs: task] */
 	readonly frames: boolean;
+	/**
+	 * All timers of a frame run before the threads that they defer, an infinite timer fires in the next frame, and
+	 * `task` rejects a thread that it has already scheduled. Default: false, so that seeds keep their games. [engine]
+	 */
+	readonly engineRules: boolean;
 	/** `Workspace.SignalBehavior`: handlers run at the end of the resumption cycle, as in new places. [docs: deferred] */
 	readonly deferredSignals: boolean;
 	/** The order in which the handlers of one signal run. [engine] */
@@ -111,6 +116,7 @@ export interface Switches {
 /** The defaults: what was measured or is documented or, where neither is, what makes more work for a library. */
 export const defaultSwitches: Switches = {
 	frames: true,
+	engineRules: false,
 	deferredSignals: true,
 	handlerOrder: "newestFirst",
 	deferDepth: 80,

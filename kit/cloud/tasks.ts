@@ -1,8 +1,5 @@
-import { TaskLibrary } from "../../src/platform/platform";
 import { collectSince } from "./garbage";
-import { Scheduler } from "./scheduler";
 import { EmulatedScript } from "./script";
-import { Switches } from "./switches";
 
 /** The state that all runners of a world share. `current` is the one whose code is running. */
 export interface Running {
@@ -217,64 +214,4 @@ export type CallbackOutcome<T> =
 export function sleepForever(): never {
 	coroutine.yield();
 	error("A thread was resumed during a call that never returns. Do not resume threads that wait for a service.", 0);
-}
-
-const FRAME = 1 / 60;
-
-/** The first frame at or after `due` and after `now`, on a grid of 1/60 s that begins at `phase`. */
-export function frameAt(now: number, due: number, phase: number): number {
-	const frame = math.ceil((due - phase) / FRAME - 1e-6);
-	const earliest = math.floor((now - phase) / FRAME + 1e-6) + 1;
-	return phase + math.max(frame, earliest) * FRAME;
-}
-
-/**
- * The `task` library of one server. With `frames`, waits end on the first frame of 1/60 s at or after they are due, as on
- * Roblox; without, exactly when due.
- */
-export function createTaskLibrary(runner: Runner, scheduler: Scheduler, { frames, deferDepth }: Switches): TaskLibrary {
-	const phase = scheduler.now;
-	const dueAt = (seconds: number): number => {
-		const due = scheduler.now + math.max(seconds, 0);
-		return frames ? frameAt(scheduler.now, due, phase) : due;
-	};
-	// Stop the calling thread if its server died during the call.
-	const stopIfDead = (): void => {
-		if (!runner.alive && runner.isCurrent()) sleepForever();
-	};
-	return {
-		spawn: (target, ...args) => {
-			const thread = runner.threadOf(target);
-			if (coroutine.status(thread) === "dead") error("cannot resume dead coroutine", 2);
-			runner.resume(thread, ...args);
-			stopIfDead();
-			return thread;
-		},
-		defer: (target, ...args) => {
-			const thread = runner.threadOf(target);
-			if (!scheduler.deferNested(deferDepth, () => runner.resume(thread, ...args))) {
-				runner.logError(`Maximum re-entrancy depth (${deferDepth}) exceeded calling task.defer`);
-			}
-			return thread;
-		},
-		delay: (seconds, target, ...args) => {
-			const thread = runner.threadOf(target);
-			scheduler.at(dueAt(seconds), () => runner.resume(thread, ...args), runner);
-			return thread;
-		},
-		wait: (seconds = 0) => {
-			if (!coroutine.isyieldable()) error("thread is not yieldable", 0);
-			const thread = coroutine.running();
-			const start = scheduler.now;
-			if (runner.alive) scheduler.at(dueAt(seconds), () => runner.resume(thread), runner);
-			coroutine.yield();
-			return scheduler.now - start;
-		},
-		cancel: (thread) => {
-			const status = coroutine.status(thread);
-			if (status === "dead") return;
-			if (status !== "suspended") error(`cannot cancel thread: it is ${status}`, 2);
-			coroutine.close(thread);
-		},
-	};
 }

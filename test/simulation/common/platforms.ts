@@ -34,11 +34,13 @@ type GameOptions = WorldOptions & { readonly seed: number; readonly profile: Lat
 
 const NAMES = [...(DOUBTS as unknown as Map<keyof Switches, unknown>)].map(([name]) => name).sort();
 
-/** Returns the emulator's settings for a seed, drawn from {@link DOUBTS}. The game's own `switches` override them. */
+/** Returns the emulator's settings for a seed: {@link DOUBTS} and `engineRules`. The game's `switches` override them. */
 export function drawRoblox(options: GameOptions): WorldOptions {
 	const random = new SeededRandom(options.seed).fork("platform");
 	const drawn = new Map(NAMES.map((name) => [name, DOUBTS[name]![random.integer(0, DOUBTS[name]!.size() - 1)]]));
-	const switches = { ...(drawn as Partial<Switches>), ...options.switches };
+	// A separate stream keeps the other settings of each seed.
+	const engineRules = new SeededRandom(options.seed).fork("engineRules").chance(0.5);
+	const switches = { ...(drawn as Partial<Switches>), engineRules, ...options.switches };
 	// With `older`, a write takes up to three calls, so only low latencies meet the judge's deadlines.
 	return {
 		...options,
@@ -53,7 +55,7 @@ export const FOR_ORIGINALS: Partial<Switches> = { updateBase: "newest", ownWrite
 /** Creates a world whose trace begins with its settings. */
 export function newWorld(options: WorldOptions): World {
 	const world = new World(options);
-	const positions = NAMES.map((name) => `${name} ${world.switches[name]}`);
+	const positions = [...NAMES, "engineRules" as const].map((name) => `${name} ${world.switches[name]}`);
 	world.trace.note("Roblox", `is ${options.profile}, with ${positions.join(", ")}`);
 	return world;
 }

@@ -1,0 +1,11 @@
+import { defaultSwitches, Switches } from "../../kit/cloud/switches";
+import { World } from "../../kit/cloud/world";
+
+// The runners load this module before any spec. It is not a helper, because editing one reruns the released specs.
+(defaultSwitches as Writable<Switches>).engineRules = true;
+
+export = () => {
+	it("Baton's own specs run under the engine's recorded rules", () => {
+		expect(new World().switches.engineRules).to.equal(true);
+	});
+};
