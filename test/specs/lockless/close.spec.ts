@@ -161,6 +161,25 @@ export = () => {
 				must(hall.warned("are lost") > 0, "nobody was told");
 			});
 		});
+
+		it("keeps the queued edits if the DataStore rejects them once, and drops them at the second rejection", () => {
+			for (const [count, log] of [
+				[1, "a"],
+				[2, ""],
+			] as const) {
+				inHall((hall, guild, world) => {
+					hall.give(guild, "a").unwrap();
+					breakFlushes(world, {
+						effect: "failBefore",
+						count,
+						message: "104: Cannot store Dictionary in data store.",
+					});
+					hall.close(guild);
+					world.waitUntil(() => guild.hasEnded(), 120);
+					same(logOf(world), log, `stored after ${count} rejections`);
+				});
+			}
+		});
 	});
 
 	describe("lockless: the driver's close and the server's shutdown", () => {

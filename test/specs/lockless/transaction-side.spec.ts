@@ -198,6 +198,26 @@ export = () => {
 			});
 		});
 
+		it("a profile that closes without its last flush tells the transaction that it cannot remove it", () => {
+			simulate({}, (world) => {
+				const hall = new Hall(world);
+				const guild = hall.open();
+				const heard = new Array<string>();
+				breakFlushes(world, { effect: "failBefore", message: "104: Cannot store Dictionary in data store." });
+				hall.server.run(() =>
+					guild.noteDecided(
+						{ id: "mine", outcome: "aborted" },
+						() => heard.push("clean"),
+						() => heard.push("given up"),
+					),
+				);
+				same(heard.join(), "", "heard before the close");
+				hall.close(guild);
+				world.waitUntil(() => guild.hasEnded(), 120);
+				same(heard.join(), "given up", "heard");
+			});
+		});
+
 		it("a closed profile tells the transaction at once that it cannot remove it", () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);

@@ -124,6 +124,14 @@ export = () => {
 			expect(table.isfrozen(part)).to.equal(false);
 		});
 
+		it("the tables of data that is too large are not cached as valid", () => {
+			const validator = new Validator(100);
+			const part = { n: 1 };
+			expect(validator.validate({ part, text: string.rep("x", 100) }).ok).to.equal(false);
+			part.n = 0 / 0;
+			expect(validator.validate({ part }).ok).to.equal(false);
+		});
+
 		it("a table that the game froze itself is still checked", () => {
 			const inner = { n: 0 / 0 };
 			const outer = table.freeze({ inner });

@@ -362,6 +362,19 @@ export = () => {
 		});
 	});
 
+	it("an idle server rewrites its empty log once an hour, so that it never expires [long]", () => {
+		play((first, world) => {
+			first.join();
+			world.wait(SETTLE_SECONDS);
+			const since = world.now();
+			const writes = () => world.trace.count({ service: "MemoryStore", store: TAILS_NAME, since });
+			world.wait(3500);
+			expect(writes()).to.equal(0);
+			world.wait(3800);
+			expect(writes()).to.equal(2);
+		});
+	});
+
 	for (const [title, seconds, isSlow] of [
 		["a join recovers the logged changes of a server that crashed five minutes ago", 300, false],
 		["a join that takes an expired lock recovers its logged changes", 900, false],
