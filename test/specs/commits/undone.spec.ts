@@ -129,7 +129,7 @@ export = () => {
 				});
 
 				it(`is stored with the commit, whenever the server crashes: ${whose}`, () => {
-					for (const seconds of [0.3, 0.7, 1.1, 1.5, undefined]) {
+					for (const [seconds] of [[0.3], [0.7], [1.1], [1.5], [undefined]]) {
 						playPets((shop, other, world) => {
 							const { store, rob, name } = victimOf(shop, isOld);
 							const commit = commitOf(shop, kind, store);

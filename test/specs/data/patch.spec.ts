@@ -56,7 +56,7 @@ export = () => {
 			let last = bases[0] !== undefined ? patchOf(versions[0], bases) : undefined;
 			for (let at = 1; at < versions.size() && bases.size() > 0; at++)
 				last = patchOf(versions[at], bases, versions[at - 1], last);
-			for (const patch of [patchOf(now, bases), last]) {
+			for (const [patch] of [[patchOf(now, bases)], [last]]) {
 				for (const base of bases) {
 					const result = patch === undefined ? base : patched(copyThroughJson(base), stored(patch));
 					if (!sameData(result, now)) error(`history ${history}: a base does not become what is in memory`);

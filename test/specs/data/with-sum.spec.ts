@@ -30,8 +30,8 @@ export = () => {
 		const validator = new Validator();
 		const data = { list: [1, 2, 3, 4, 5, 6, 7, 8] };
 		validator.validate(data);
-		for (const gap of [undefined, 1, 4, 7]) {
-			for (const key of [undefined, "name", 0, 1.5, 20]) {
+		for (const [gap] of [[undefined], [1], [4], [7]]) {
+			for (const [key] of [[undefined], ["name"], [0], [1.5], [20]]) {
 				for (const isShifted of [false, true]) {
 					const list = (isShifted ? [0, ...data.list] : table.clone(data.list)) as unknown as Map<
 						unknown,

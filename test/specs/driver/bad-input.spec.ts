@@ -99,10 +99,10 @@ export = () => {
 
 		it("update returns invalid_data if its function returns nil, a number, a string or a boolean", () => {
 			scene((profile, lobby) => {
-				for (const bad of [undefined, 5, "x", true]) {
+				for (const [bad] of [[undefined], [5], ["x"], [true]]) {
 					const cause = failureOf(update(lobby, profile, () => bad as unknown as Data));
 					expect(cause.type).to.equal("invalid_data");
-					expectText(cause.message, "data must be a table");
+					expectText(cause.message, bad === undefined ? "no data was returned" : "data must be a table");
 				}
 				expect(profile.data.coins).to.equal(0);
 			});

@@ -246,7 +246,7 @@ export = () => {
 				same(lobby.stored().Overwritten, 7, "kept");
 			}));
 
-		for (const importLegacy of [undefined, fromProfileStore((data) => data as Data)]) {
+		for (const [importLegacy] of [[undefined], [fromProfileStore((data) => data as Data)]]) {
 			it(`opens a record of a driver ${importLegacy ? "with" : "without"} fromProfileStore`, () =>
 				play((lobby, world) => {
 					const server = world.startServer();

@@ -219,7 +219,7 @@ export = () => {
 			play(({ lobby, ann, bob, trade }) =>
 				lobby.server.run(() => {
 					const view = lobby.store.GetAsync("a")!;
-					for (const profiles of [[], [view, bob], [{}], [undefined, bob], undefined])
+					for (const [profiles] of [[[]], [[view, bob]], [[{}]], [[undefined, bob]], [undefined]])
 						thrownBy(
 							() => lobby.store.TradeAsync(profiles as never, () => error("called")),
 							"takes a list",

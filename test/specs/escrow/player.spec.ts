@@ -425,7 +425,7 @@ export = () => {
 			thrownBy(() => stock(players, "a".rep(47), { take, count: 1 }), "longer than 46 bytes");
 			const order = { tag: "d", coins: PAID };
 			const bank = shop.server.run(() => counters.load("Vault")).unwrap();
-			for (const profile of [undefined, bank, { Data: {} }])
+			for (const [profile] of [[undefined], [bank], [{ Data: {} }]])
 				thrownBy(() => shop.deposit.run(wrong(profile), BANK, order), 'store "Players"');
 			const statusFor = (key: string) =>
 				statusOf(shop.server.run(() => shop.deposit.run(ann.profile, key, order)));

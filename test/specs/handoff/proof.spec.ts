@@ -182,7 +182,7 @@ export = () => {
 			});
 
 			it("applies only to a lock with the Presence flag", () => {
-				for (const flag of [false, undefined]) {
+				for (const [flag] of [[false], [undefined]]) {
 					crashed({ profile }, 0.5, (servers, world, coming) => {
 						edit(servers, world, (record) => ({ ...record, Lock: { ...record.Lock!, Presence: flag } }));
 						const first = coming.wait();

@@ -196,7 +196,7 @@ export = () => {
 		});
 
 		it("peek with at and restoreAt find no data for a time when the key held only messages", () => {
-			for (const importLegacy of [driver.importLegacy, undefined]) {
+			for (const [importLegacy] of [[driver.importLegacy], [undefined]]) {
 				playMoving(
 					[30],
 					(lobby, world) => {

@@ -202,8 +202,8 @@ export = () => {
 				const flushed = flush(undefined, undefined, flushing({ importLegacy: format, updates: [add(1, 1)] }));
 				// A record of before the driver had the format gets them with a lockless write, too.
 				const ofBefore = flush(record(), undefined, flushing({ importLegacy: format, updates: [add(1, 1)] }));
-				const records = [written(value, format), written(undefined, format), given.write, flushed.write];
-				for (const made of [...records, ofBefore.write, written(record(), format)]) {
+				const loaded = [[written(value, format)], [written(undefined, format)], [written(record(), format)]];
+				for (const [made] of [...loaded, [given.write], [flushed.write], [ofBefore.write]]) {
 					expect((made as unknown as Record<string, unknown>)[field]).to.be.ok();
 					expect(made!.Meta.KeepsOut).to.equal(format.library);
 					expect(shapeOf(made).kind).to.equal("record");
@@ -236,7 +236,7 @@ export = () => {
 			const keeps = { Data: 1, Lock: 1, Pending: 1, Meta: 1, Old: 1 };
 			const importLegacy = { library: "Mine", keepOut: {}, read: () => ({ data: { n: 1 }, keeps }) };
 			const flushed = flush(5, 1000, flushing({ importLegacy, updates: [add(1, 1)] })).write;
-			for (const made of [flushed, written(5, importLegacy)]) {
+			for (const [made] of [[flushed], [written(5, importLegacy)]]) {
 				expect(shapeOf(made).kind).to.equal("record");
 				expect((made as unknown as { Old: unknown }).Old).to.equal(1);
 			}

@@ -136,7 +136,7 @@ export = () => {
 		it("rule 10.2: removes a message from the inbox only if it waits for the given transaction", () => {
 			const stored = (Tx?: string) => record({}, { Inbox: [message("a", { Tx })] });
 			same(withdraw(stored("tx"), message("a", { Tx: "tx" })).write?.Meta.Inbox, undefined, "the inbox");
-			for (const value of [stored(), stored("other"), record(), undefined, "no record"]) {
+			for (const [value] of [[stored()], [stored("other")], [record()], [undefined], ["no record"]]) {
 				must(withdraw(value, message("a", { Tx: "tx" })).write === undefined, "it took another one");
 			}
 		});

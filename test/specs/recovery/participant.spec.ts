@@ -182,7 +182,7 @@ export = () => {
 		});
 
 		it("writes nothing unless the pointer matches exactly", () => {
-			for (const value of [undefined, "text", record(), record({}, { PendingTransaction: OTHER })]) {
+			for (const [value] of [[undefined], ["text"], [record()], [record({}, { PendingTransaction: OTHER })]]) {
 				expect(keptOf(recoverParticipant(value, 1000, request))).to.equal("settled");
 			}
 			const half = record({}, { PendingTransaction: { Key: POINTER.Key, Token: "j2" } });
@@ -241,7 +241,7 @@ export = () => {
 
 		it("writes nothing if the peer is already marked or has no record", () => {
 			const stamped = record({}, { RefusedTransaction: "j1" });
-			for (const value of [stamped, undefined]) {
+			for (const [value] of [[stamped], [undefined]]) {
 				expect(keptOf(fencePeer(value, POINTER, value))).to.equal("fenced");
 			}
 		});
@@ -253,11 +253,11 @@ export = () => {
 
 		it("skips a record written since it was read, so that a later trade's fence survives (rule 8.1)", () => {
 			const later = record({ Lock: lock({ Seq: 5 }) }, { RefusedTransaction: "j2" });
-			for (const seen of [
-				record({ Lock: lock({ Seq: 4 }) }),
-				record({ Lock: lock({ Seq: 5, Token: "t0" }) }),
-				record({}),
-				undefined,
+			for (const [seen] of [
+				[record({ Lock: lock({ Seq: 4 }) })],
+				[record({ Lock: lock({ Seq: 5, Token: "t0" }) })],
+				[record({})],
+				[undefined],
 			]) {
 				expect(keptOf(fencePeer(later, POINTER, seen))).to.equal("moved");
 			}

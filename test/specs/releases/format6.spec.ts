@@ -14,7 +14,7 @@ const PAIRS: ReadonlyArray<readonly [Build, Build]> = [
 export = () => {
 	for (const builds of PAIRS) {
 		describe(`version ${builds[1]} reads what version ${builds[0]} has stored`, () => {
-			for (const store of [undefined, TAILS_NAME]) {
+			for (const [store] of [[undefined], [TAILS_NAME]]) {
 				it(`a log that moved to the DataStore during a MemoryStore outage of ${store ?? "all maps"}`, () => {
 					withBuilds(builds, (writer, reader, world) => {
 						const profiles = USERS.map((user) => writer.join(user).profile);

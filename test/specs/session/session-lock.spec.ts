@@ -534,7 +534,7 @@ export = () => {
 		});
 
 		for (const why of ["check", "migration", "player gone"] as const) {
-			for (const trouble of [undefined, "failBefore", "loseAnswer"] as const) {
+			for (const [trouble] of [[undefined], ["failBefore"], ["loseAnswer"]] as const) {
 				it(`a load that fails after locking (${why}, ${trouble ?? "no fault"}) removes its lock`, () => {
 					simulate({}, (world) => {
 						const second = new Game(world);

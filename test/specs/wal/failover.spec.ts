@@ -32,7 +32,7 @@ function coinsAfterCrash(town: Town, world: World): Array<number> {
 
 export = () => {
 	for (const effect of ["failBefore", "hang", "throttle"] as const) {
-		for (const store of [undefined, TAILS_NAME]) {
+		for (const [store] of [[undefined], [TAILS_NAME]]) {
 			it(`rules T5.7 and T5.8: recovery uses the newer DataStore log after the MemoryStore fault ${effect} on ${store ?? "all maps"}`, () => {
 				withTown(3, (town, world) => {
 					world.faults.add({ service: "MemoryStore", store, effect });
