@@ -14,6 +14,15 @@ export function unknownOptionsText(what: string, options: object | undefined, kn
 	return `${what} ignores "${unknown.join('", "')}". Check the spelling. Its options are ${names.join(", ")}.`;
 }
 
+/** Returns the nearest line on the stack outside the kit. A fixed level would be wrong where Luau inlines calls. */
+function specLine(): string {
+	const [kit] = debug.info(1, "s")[0].gsub("api%.unknownOptions$", "");
+	let level = 1;
+	while (debug.info(level, "s")[0]?.sub(1, kit.size()) === kit) level += 1;
+	const [source, line] = debug.info(level, "sl");
+	return `${source}:${line}`;
+}
+
 /**
  * Prints a text once, with the line of the spec that called the kit. It is neither an error nor a server's warning, on
  * which `--strict` would fail: specs with these mistakes have always passed.
@@ -21,18 +30,16 @@ export function unknownOptionsText(what: string, options: object | undefined, kn
 function warnOnce(text: string): void {
 	if (warned.has(text)) return;
 	warned.add(text);
-	// Above this function are its caller, a public method, and that method's wrapper or `new`.
-	const [source, line] = debug.info(5, "sl");
-	hostOfSpecs().print(`⚠ ${source}:${line}: ${text}`);
+	hostOfSpecs().print(`⚠ ${specLine()}: ${text}`);
 }
 
-/** Warns of unknown options. Call it directly from a public method or constructor, so that it finds the spec's line. */
+/** Warns of unknown options. */
 export function warnOfUnknownOptions(what: string, options: object | undefined, known: object): void {
 	const text = unknownOptionsText(what, options, known);
 	if (text !== undefined) warnOnce(text);
 }
 
-/** Warns of an unknown service. Call it directly from a public method, so that it finds the spec's line. */
+/** Warns of an unknown service. */
 export function warnOfUnknownService(
 	what: string,
 	service: unknown,
@@ -44,7 +51,7 @@ export function warnOfUnknownService(
 	);
 }
 
-/** `Cloud:new(options)` passes the class as the options. Call it directly from the constructor. */
+/** `Cloud:new(options)` passes the class as the options. */
 export function warnOfColon(): void {
 	warnOnce("The cloud has the default options. Call new with a dot, not a colon: Cloud.new(…)");
 }
@@ -54,7 +61,7 @@ function notANumberText(what: string, name: string, value: unknown, example: str
 	return `${what} needs a number for ${name}, but got ${got}. Pass one, as in ${example}.`;
 }
 
-/** Warns of a non-number that earlier releases accepted. Call it directly from a public method. */
+/** Warns of a non-number that earlier releases accepted. */
 export function warnUnlessNumber(what: string, name: string, value: unknown, example: string): void {
 	if (!typeIs(value, "number")) warnOnce(notANumberText(what, name, value, example));
 }
