@@ -33,6 +33,10 @@ jobs:
                     - bench -- --desk
                     - mutate
                     - mutate -- --search
+                    # Includes the fixed seeds and the examples of older releases that test:rest omits.
+                    - test:all
+                    # The short specs, compiled as on live servers.
+                    - test:quick -- --optimize
                     - test:place
                     - test -- remoteSamples
                     - models
@@ -44,7 +48,7 @@ jobs:
         steps:
             - uses: actions/checkout@v7
               with:
-                  # The mutants and --growth need the builds of the earlier releases.
+                  # The tests, the mutants and --growth need the builds of the earlier releases.
                   fetch-depth: 0
             - uses: actions/setup-node@v7
               with:

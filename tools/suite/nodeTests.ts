@@ -1,4 +1,4 @@
-import { relative, resolve } from "node:path";
+import { resolve } from "node:path";
 import { run } from "node:test";
 import type { TestEvent } from "node:test/reporters";
 import pLimit from "p-limit";
@@ -11,8 +11,8 @@ import { usesBuilds } from "./testFiles.ts";
 interface NodeOptions {
 	/** Whether to print each test with its duration and output. */
 	readonly listsTests?: boolean;
-	/** Runs only the tests whose title contains this text, in any case. */
-	readonly title?: string;
+	/** For the files listed here, runs only the tests whose title contains that text, in any case. */
+	readonly titles?: Readonly<Record<string, string | undefined>>;
 	/** The time after which a file's process is ended, and the file fails. */
 	readonly timeoutSeconds?: number;
 }
@@ -24,22 +24,22 @@ const TIMEOUT_SECONDS = 30 * 60;
 async function runFiles(
 	tally: Tally,
 	files: ReadonlyArray<string>,
-	{ listsTests = false, title, timeoutSeconds = TIMEOUT_SECONDS }: NodeOptions,
+	{ listsTests = false, titles = {}, timeoutSeconds = TIMEOUT_SECONDS }: NodeOptions,
 	progress: (text: string) => void,
 ): Promise<boolean> {
 	const paths = files.map((file) => resolve(root, file));
-	const literal = title?.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-	const testNamePatterns = literal === undefined ? undefined : new RegExp(literal, "i");
 	const report = new NodeReport(tally, paths, { listsTests, progress });
 	// Node 24 applies the option `timeout` to each test, so it never ends a file with an open handle or a blocked
 	// thread. A signal does, but it covers a whole run, so each file gets its own run.
-	await pLimit(files.some(usesBuilds) ? 1 : 2).map(paths, async (path) => {
+	await pLimit(files.some(usesBuilds) ? 1 : 2).map(files, async (file) => {
+		const literal = titles[file]?.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+		const testNamePatterns = literal === undefined ? undefined : new RegExp(literal, "i");
 		const started = performance.now();
 		const signal = AbortSignal.timeout(timeoutSeconds * 1000);
 		// The test process inherits this process's TypeScript loader.
-		const events: AsyncIterable<TestEvent> = run({ files: [path], signal, testNamePatterns });
+		const events: AsyncIterable<TestEvent> = run({ files: [resolve(root, file)], signal, testNamePatterns });
 		for await (const event of events) report.add(event);
-		tally.addTime(relative(root, path), (performance.now() - started) / 1000);
+		tally.addTime(file, (performance.now() - started) / 1000);
 	});
 	return report.end();
 }

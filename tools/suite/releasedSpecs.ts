@@ -10,6 +10,7 @@ import { makeSpecPlace, sourceOf } from "../lib/testPlace.ts";
 import { addOldNames } from "./moves.ts";
 import { isWithin, ReleasedEdits } from "./releasedEdits.ts";
 import type { ReleasedRun } from "./releasedFailures.ts";
+import { SCOPE_VARIABLE } from "./scope.ts";
 import { specLimits } from "./specs.ts";
 
 /** The folders with specs and their helpers. */
@@ -72,7 +73,7 @@ export async function runReleasedSpecs(release: Release): Promise<ReleasedRun> {
 	const ofLibrary = edited.filter((file) => !ofKit.includes(file));
 	const changed = specsUsing(edits, edits.changedWithin([...TEST_CODE, "kit"]));
 	const unedited = changed.filter((file) => !edited.includes(file));
-	await run(ofLibrary, ["src", "admin"]);
+	await run(ofLibrary, ["src", "admin"], process.env[SCOPE_VARIABLE] === "rest" ? "laterSeeds" : undefined);
 	await run(ofKit, ["src", "admin", "kit"]);
 	await run(unedited, ["src", "admin"], "quick");
 	return {

@@ -7,10 +7,10 @@ import { readDeferred, writeDeferred } from "./deferred.ts";
 import { finish } from "./finish.ts";
 import { checkAreas } from "./leftOut.ts";
 import { runNodeTests } from "./nodeTests.ts";
-import type { Scope } from "./scope.ts";
+import { type Scope, SCOPE_VARIABLE } from "./scope.ts";
 import { checkSpecs, type Selection, selectionOf } from "./specs.ts";
 import { Tally } from "./tally.ts";
-import { filesMatching, nodeFilesOf, onlyReadsBuilds, usesBuilds } from "./testFiles.ts";
+import { filesMatching, nodeFilesOf, onlyReadsBuilds, titlesOf, usesBuilds } from "./testFiles.ts";
 
 /** How many files the slow suites list with their times. */
 const SLOWEST_FILES = 20;
@@ -59,9 +59,10 @@ async function runSpecsOf(tally: Tally, scope: Scope, place: string, selection: 
 }
 
 async function runScope(tally: Tally, scope: Scope, selection: Selection): Promise<void> {
+	process.env[SCOPE_VARIABLE] = scope;
 	const rest = scope === "rest" ? { leavesOut: "rest", deferred: readDeferred() } : {};
 	const files = nodeFilesOf(scope);
-	const options = { listsTests: selection.tellsTimes };
+	const options = { listsTests: selection.tellsTimes, titles: titlesOf(scope) };
 	const placeReady = tally.guard("test place", async () =>
 		scope === "short" ? makeTestPlace() : (await makePlaceWithReleases()).place,
 	);
@@ -99,7 +100,7 @@ export async function runSuite(scope: Scope, args: ReadonlyArray<string>): Promi
 export async function runTestFile(file: string, title?: string): Promise<boolean> {
 	const tally = new Tally({ onFailures: printFailures });
 	logProgress();
-	await runNodeTests(tally, [file], { listsTests: true, title });
+	await runNodeTests(tally, [file], { listsTests: true, titles: { [file]: title } });
 	finish(tally);
 	return tally.failures().length === 0;
 }

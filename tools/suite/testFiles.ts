@@ -1,3 +1,4 @@
+import { LAST_RELEASE } from "../lib/releases.ts";
 import { filesBelow, fromRoot } from "../lib/root.ts";
 import type { Scope } from "./scope.ts";
 
@@ -29,6 +30,11 @@ export function nodeFilesOf(scope: Scope): Array<string> {
 	return filesBelow("test/node", ".test.ts").filter(
 		(file) => !BY_NAME_ONLY.test(file) && (scope === "all" || scope === scopeOf(file)),
 	);
+}
+
+/** Returns the files of which a scope runs only some tests, each with a part of those tests' titles. */
+export function titlesOf(scope: Scope): Record<string, string> {
+	return scope === "rest" ? { "test/node/integration/games/releasedExamples.long.test.ts": LAST_RELEASE } : {};
 }
 
 /** Returns the spec files and the Node test files whose path contains every word. */

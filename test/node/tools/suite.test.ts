@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SpecResult } from "../../../kit/host/protocol.js";
-import { lackedIn, lackOf } from "../../../tools/lib/releases.ts";
+import { lackedIn, lackOf, LAST_RELEASE } from "../../../tools/lib/releases.ts";
 import { emptyAreas } from "../../../tools/suite/leftOut.ts";
 import { Tally } from "../../../tools/suite/tally.ts";
+import { nodeFilesOf, titlesOf } from "../../../tools/suite/testFiles.ts";
 import { describing, runFixture } from "../support/fixture.ts";
 
 const SPECS = describing(`
@@ -51,6 +52,67 @@ test("test:rest runs exactly the specs that npm test omitted or deferred", async
 		ran,
 		expected.map((name) => `mixed fixture ${name}`),
 	);
+});
+
+test("test:rest plays the first 15 fixed seeds of a file, except those of npm test", async () => {
+	const ran: Array<string> = [];
+	const seeds = describing(`
+		describe("games with random faults", function()
+			for seed = 1, 20 do
+				it(\`keep every rule, seed {seed}{if seed > 3 then " [long]" else ""}\`, function() end)
+			end
+		end)`);
+	await runFixture(
+		{ "games.spec.luau": seeds },
+		{
+			leavesOut: "rest",
+			onResults: (_, all) => ran.push(...all.filter(({ status }) => status === "passed").map(({ name }) => name)),
+		},
+	);
+	assert.deepEqual(
+		ran.map((name) => Number(/\d+/.exec(name))),
+		[4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15],
+	);
+});
+
+test("test:rest runs only the last release's example, and test:all runs every one", () => {
+	const [file, title] = Object.entries(titlesOf("rest"))[0]!;
+	assert.ok(nodeFilesOf("rest").includes(file));
+	assert.equal(title, LAST_RELEASE);
+	assert.deepEqual(titlesOf("all"), {});
+});
+
+test("--optimize inlines functions whatever a file's first line is, and keeps line numbers", async () => {
+	const body = `local function depth() return if debug.info(1, "n") == "depth" then "called" else "inlined" end
+		return function() return \`{depth()} at {debug.info(1, "l")}\` end`;
+	const heads = ["", "--!optimize 1", "--[[ a\nlong comment ]]", "local unused = 1"];
+	const sources = Object.fromEntries(heads.map((head, index) => [`m${index}.luau`, `${head}\n${body}`]));
+	const spec = describing(`it("prints", function()
+		for index = 0, 3 do print(require(script.Parent["m" .. index])()) end
+	end)`);
+	for (const [isOptimized, how] of [
+		[true, "inlined"],
+		[false, "called"],
+	] as const) {
+		const lines: Array<string> = [];
+		await runFixture({ ...sources, "a.spec.luau": spec }, { isOptimized, onLog: (text) => lines.push(text) });
+		assert.deepEqual(
+			lines,
+			[3, 3, 4, 3].map((line) => `${how} at ${line}`),
+		);
+	}
+});
+
+test("the slowest files are listed first, with the sum of their runs", () => {
+	const tally = new Tally({});
+	for (const [file, seconds] of [
+		["a", 2],
+		["b", 3],
+		["c", 1],
+		["a", 2],
+	] as const)
+		tally.addTime(file, seconds);
+	assert.deepEqual(tally.slowest(2), ["    4.0 s  a", "    3.0 s  b"]);
 });
 
 test("a failure is reported before the next module runs", async () => {

@@ -1,5 +1,6 @@
--- Returns the specs of a module that `npm run test:rest` omits because `npm test` has run them.
+-- Returns the specs of a module that `npm run test:rest` omits: those that `npm test` has run, and the later seeds.
 
+local laterSeeds = import("laterSeeds")
 local notDeferred = import("deferred")
 local quick = import("quick")
 
@@ -7,7 +8,7 @@ type Spec = { name: string, callback: () -> () }
 
 return function(specs: { Spec }): { Spec }
 	local long: { Spec } = quick(specs)
-	local done: { Spec } = {}
+	local done: { Spec } = laterSeeds(specs)
 	for _, spec in notDeferred(specs) do
 		if not table.find(long, spec) then
 			table.insert(done, spec)
