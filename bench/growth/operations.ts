@@ -20,8 +20,21 @@ const LISTENERS = 50;
 const REPEATS = 10;
 
 function dropInShutdown(trial: Trial, players: number): number {
-	for (const profile of trial.dropInProfiles(players, petsOf(PETS_PER_PLAYER))) profile.Data.coins += 1;
-	trial.timeOutside(() => trial.server.shutdown());
+	const { server } = trial;
+	// Each key is its player's user id.
+	for (const userId of $range(0, players - 1)) server.join(userId);
+	const profiles = new Map(trial.dropInProfiles(players, petsOf(PETS_PER_PLAYER)).map((each) => [each.Key, each]));
+	for (const [userId, profile] of profiles) {
+		profile.AddUserId(tonumber(userId)!);
+		profile.Data.coins += 1;
+	}
+	let leaves = 0;
+	server.platform.players.PlayerRemoving.Connect(({ UserId }) => {
+		leaves += 1;
+		profiles.get(`${UserId}`)!.EndSession();
+	});
+	trial.timeOutside(() => server.shutdown());
+	verify("leaves", leaves, players);
 	verify("stored coins", trial.storedCoins(players), players);
 	return players;
 }

@@ -64,7 +64,13 @@ export async function benchGrowth(): Promise<{ growth: Measured; comparison: Mea
 	const [grown, compared]: [Array<Grown>, Array<Timed>] = [[], []];
 	await step("measure growth", (progress) =>
 		runLuauProgram<GrowthEvent>(
-			{ places, folder, program: "bench", argument: { part: "growth", release: LAST_RELEASE } },
+			{
+				places,
+				folder,
+				program: "bench",
+				isOptimized: true,
+				argument: { part: "growth", release: LAST_RELEASE },
+			},
 			{
 				limitSeconds: 1200,
 				onEvent: (event) => {

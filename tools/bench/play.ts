@@ -17,11 +17,19 @@ const PARTS = [
 	{ part: "shared", profile: "live" },
 ] as const;
 
+/** The parts that measure CPU time, which depends on the optimization level. */
+const TIMED_PARTS = ["cpu", "busy"];
+
 async function playPart(place: string, part: Readonly<Record<string, string>>, options: BenchOptions): Promise<Bench> {
 	let head: Pick<Bench, "rows" | "libraries"> = { rows: [], libraries: [] };
 	const cells: Array<BenchCell> = [];
 	await runLuauProgram(
-		{ places: [place], program: "bench", argument: { ...part, seed: String(options.seed) } },
+		{
+			places: [place],
+			program: "bench",
+			isOptimized: TIMED_PARTS.includes(part.part!),
+			argument: { ...part, seed: String(options.seed) },
+		},
 		{
 			limitSeconds: 1200,
 			onEvent: (event) => {
