@@ -1,5 +1,10 @@
 import { TaskLibrary } from "./platform";
 
+/** Roblox fires an infinite timer in the next frame, so no timer is set for longer than this: over 30 years. */
+const MAX_SECONDS = 1e9;
+
+const capped = (seconds = 0): number => math.min(seconds, MAX_SECONDS);
+
 /** Waits in a new thread for the function that the thread is to run. */
 function parked(): void {
 	const [body] = coroutine.yield() as LuaTuple<[() => void]>;
@@ -32,8 +37,8 @@ export function ownedTasks(engine: TaskLibrary): TaskLibrary {
 		spawn: (target, ...args) =>
 			typeIs(target, "thread") ? engine.spawn(target, ...args) : engine.spawn(owned(park), () => target(...args)),
 		defer: (target, ...args) => owned(() => engine.defer(target, ...args)),
-		delay: (seconds, target, ...args) => owned(() => engine.delay(seconds, target, ...args)),
-		wait: engine.wait,
+		delay: (seconds, target, ...args) => owned(() => engine.delay(capped(seconds), target, ...args)),
+		wait: (seconds) => engine.wait(capped(seconds)),
 		cancel: engine.cancel,
 	};
 }
