@@ -128,6 +128,8 @@ export class ScannedSession implements ScanTarget {
 	private readonly saves: Saves;
 	private readonly late: LateChanges;
 	private readonly closed: Waiter<true>;
+	/** Each run of digits in the key. One of them may be a user id. */
+	private readonly numbersInKey = new Set<string>();
 	private host!: SessionHost;
 	private connections: ReadonlyArray<SignalConnection> = [];
 	/** The number of the scan that this session's latest save is waiting for. */
@@ -146,6 +148,7 @@ export class ScannedSession implements ScanTarget {
 		// Omit `Data`, which comes from the snapshots.
 		const record = withWholeLists({ ...watch.stored!.record, Data: undefined });
 		this.core = core;
+		for (const [digits] of core.profile.key.gmatch("%d+")) this.numbersInKey.add(digits as string);
 		this.closed = new Waiter(platform);
 		this.scanner = scannerOf(platform);
 		this.snapshots = new Snapshots(core, record, platform, library.reporter(store, core.profile.key));
@@ -231,14 +234,16 @@ export class ScannedSession implements ScanTarget {
 		if (name === "ProfileStore" || constants.SCAN_BETWEEN_SAVES !== 0) this.save();
 	}
 
-	/** Call this when any player leaves, before the game's own handlers run. Does not yield. */
-	public beforeLeave({ UserId }: Player): void {
-		const { host } = this;
-		const isInKey = this.core.profile.key.match(`%f[%d]${math.abs(UserId)}%f[%D]`)[0] !== undefined;
-		const { UserIds } = host.fields();
-		const isOwn = isInKey || (typeIs(UserIds, "table") && UserIds.includes(UserId));
-		if (!isOwn) return;
-		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(host), false);
+	/** Returns true if the key or `UserIds` names this user. Each leave asks every session, so this must be cheap. */
+	public belongsTo(userId: number, digits: string): boolean {
+		if (this.numbersInKey.has(digits)) return true;
+		const { UserIds } = this.host.fields();
+		return typeIs(UserIds, "table") && UserIds.includes(userId);
+	}
+
+	/** Call this when the session's player leaves, before the game's own handlers run. Does not yield. */
+	public beforeLeave(): void {
+		if (this.awaitsLeave()) this.changes.leaving(this.snapshots.peek(this.host), false);
 		if (this.phase === "active") this.expectWriter("end");
 	}
 

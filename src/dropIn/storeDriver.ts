@@ -48,8 +48,9 @@ export class StoreDriver {
 		this.onEscrow = new Emitter(library.platform);
 		this.watches = new KeyWatches(library, name);
 		this.lateFields = new LateFields(library, name);
-		this.hearLeavesFirst = beforeLeaves(library.platform, (player) => {
-			for (const session of this.sortedSessions()) session.beforeLeave(player);
+		this.hearLeavesFirst = beforeLeaves(library.platform, ({ UserId }) => {
+			const digits = `${math.abs(UserId)}`;
+			for (const session of this.sortedSessions((each) => each.belongsTo(UserId, digits))) session.beforeLeave();
 		});
 		this.core = new StoreAdapter(library.platform, {
 			name,
@@ -96,10 +97,12 @@ export class StoreDriver {
 	}
 
 	/**
-	 * Returns the sessions sorted by key. Once a key has been removed and added again, the map's own order depends on
-	 * whether the garbage collector ran in between.
+	 * Returns the wanted sessions, sorted by key. Once a key has been removed and added again, the map's own order
+	 * depends on whether the garbage collector ran in between.
 	 */
-	private sortedSessions(): ReadonlyArray<ScannedSession> {
-		return [...this.sessions].sort(([a], [b]) => a < b).map(([, session]) => session);
+	private sortedSessions(isWanted: (session: ScannedSession) => boolean = () => true): ReadonlyArray<ScannedSession> {
+		const keys = new Array<string>();
+		for (const [key, session] of this.sessions) if (isWanted(session)) keys.push(key);
+		return keys.sort().map((key) => this.sessions.get(key)!);
 	}
 }
