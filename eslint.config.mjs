@@ -34,6 +34,22 @@ const platformOnly =
 	"Only src/platform/roblox.ts may reach Roblox: take it from the Platform, so that it runs on the emulated cloud.";
 const services = [{ name: "@rbxts/services", message: platformOnly }];
 
+/** An `undefined` that is written in an array literal, which a loop or an array method then iterates. */
+const skippedUndefined = {
+	selector: ["ForOfStatement", "MemberExpression[property.name=/^(forEach|map|mapFiltered|filter|some|every)$/]"]
+		.flatMap((loop) => [`${loop} > ArrayExpression`, `${loop} > TSAsExpression > ArrayExpression`])
+		.map((array) => `${array} > Identifier[name='undefined']`)
+		.join(", "),
+	message:
+		"Luau skips nil in a loop, so this case would never run. Wrap each item: for (const [x] of [[undefined], [1]]).",
+};
+
+/** Matches every use of a task library's `defer`. */
+const plainDefer = {
+	selector: "MemberExpression[property.name='defer']",
+	message: "Roblox can lose a deferred thread. Use deferWithFallback, unless nothing depends on this one.",
+};
+
 export default tseslint.config(
 	{
 		ignores: [
@@ -97,6 +113,7 @@ export default tseslint.config(
 			"@typescript-eslint/restrict-template-expressions": "off",
 			"roblox-ts/no-user-defined-lua-tuple": "off",
 			"no-restricted-imports": ["error", { paths: services }],
+			"no-restricted-syntax": ["error", skippedUndefined],
 			"no-restricted-globals": [
 				"error",
 				...[
@@ -130,6 +147,18 @@ export default tseslint.config(
 			// That rule passes over `import type`.
 			"@typescript-eslint/consistent-type-imports": ["error", { prefer: "no-type-imports" }],
 		},
+	},
+	{
+		files: ["src/**/*.ts"],
+		ignores: [
+			"src/platform/ownedTasks.ts",
+			"src/util/threads/defer.ts",
+			// These defer only reports, whose listeners the limit of 80 deferrals keeps from looping forever.
+			"src/util/diagnostics/{metrics,warnings}.ts",
+			// A lost thread only keeps the last data of a player who has left.
+			"src/client/replica.ts",
+		],
+		rules: { "no-restricted-syntax": ["error", skippedUndefined, plainDefer] },
 	},
 	...LAYERS.map((layer) => ({
 		files: [`src/${layer}/**/*.ts`],

@@ -8,6 +8,7 @@ import { isInUse, Session } from "../session/session";
 import { reasonOf } from "../util/causes";
 import { logWarning } from "../util/diagnostics/warnings";
 import { Signal } from "../util/signal";
+import { deferWithFallback } from "../util/threads/defer";
 import { Waiter } from "../util/waiter";
 import { DriverParts } from "./driverParts";
 import { isInServer } from "./isInServer";
@@ -254,7 +255,7 @@ export class PlayerSessions<T extends object> {
 		if (stay === undefined) return;
 		stay.present = false;
 		// Defer the release, because the game's `PlayerRemoving` handlers may run later and still edit the profile.
-		if (stay.session !== undefined) this.platform.task.defer(() => this.letGo(stay));
+		if (stay.session !== undefined) deferWithFallback(this.platform.task, () => this.letGo(stay));
 		else this.letGo(stay);
 	}
 

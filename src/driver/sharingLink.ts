@@ -9,6 +9,7 @@ import { sharedBackend } from "../shareWith/sharedBackend";
 import { reasonOf } from "../util/causes";
 import { logWarning, warnOnce } from "../util/diagnostics/warnings";
 import { Signal } from "../util/signal";
+import { deferWithFallback } from "../util/threads/defer";
 
 /** The interval for polling whether a transaction is decided. */
 const REOPEN_SECONDS = 1;
@@ -61,7 +62,8 @@ export class SharingLink<T extends object> {
 			templateOf: parts.templateOf,
 			onStored: (key, record) => {
 				// Deferred, so that the session processes this response first.
-				if (record.Lock?.JobId === parts.jobId) platform.task.defer(() => this.follow(key, record));
+				if (record.Lock?.JobId === parts.jobId)
+					deferWithFallback(platform.task, () => this.follow(key, record));
 			},
 		});
 		this.store = new Store(name, platform, backend, clock, scope);

@@ -4,6 +4,7 @@ import {
 	BoundPost,
 	Carrier,
 	carriersOf,
+	deferWithFallback,
 	doubling,
 	Envelope,
 	err,
@@ -183,7 +184,7 @@ export class BoundPosts implements Carrier {
 		this.served.add(name);
 		const isBound = (): boolean =>
 			watches.byKey.get(key)?.stored?.record.CKBound?.some((each) => each.Tx === Tx) === true;
-		taskLibrary.defer(() => {
+		deferWithFallback(taskLibrary, () => {
 			for (let polls = 1; isBound() && !library.isClosing; polls++) {
 				const outcome = core.outcomeOf(Tx, core.now() - At > UNDECIDED_SECONDS);
 				if (outcome !== undefined && this.trySettle(key, Tx, outcome === "committed").success) break;

@@ -2,6 +2,7 @@ import {
 	CLOCK_KEY,
 	ConditionVariable,
 	dataStoreLogUsersOf,
+	deferWithFallback,
 	isLogStore,
 	logWarning,
 	MARKER_STORE,
@@ -166,7 +167,7 @@ export class Library {
 			if (effect === undefined || errors.has(topic) || errors.size() >= MAX_REPORTS) return;
 			errors.add(topic);
 			// Defer the signal, since a listener may change the tables that are being traversed.
-			this.platform.task.defer(() => this.onError.fire(text, store, key));
+			deferWithFallback(this.platform.task, () => this.onError.fire(text, store, key));
 		};
 	}
 

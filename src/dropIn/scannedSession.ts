@@ -4,6 +4,7 @@ import {
 	Carried,
 	Checkpoint,
 	currentRun,
+	deferWithFallback,
 	deliverPending,
 	findRun,
 	FunctionRun,
@@ -261,7 +262,7 @@ export class ScannedSession implements ScanTarget {
 			// `OnSessionEnd` until that has returned, or rolling the function back would also undo their listeners'
 			// changes to `Data`.
 			this.phase = "dismissed";
-			platform.task.defer(() => {
+			deferWithFallback(platform.task, () => {
 				if (this.phase !== "dismissed") return;
 				this.phase = "active";
 				this.finish(reason);

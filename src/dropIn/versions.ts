@@ -1,4 +1,12 @@
-import { checkColon, ConditionVariable, inOwnThread, logWarning, VersionInfo, VersionPages } from "./core";
+import {
+	checkColon,
+	ConditionVariable,
+	deferWithFallback,
+	inOwnThread,
+	logWarning,
+	VersionInfo,
+	VersionPages,
+} from "./core";
 import { StoreDriver } from "./storeDriver";
 
 export type VersionRange = readonly [
@@ -68,6 +76,6 @@ export class Versions<P> {
 		this.state = isOk && this.pages?.IsFinished === false ? "idle" : "finished";
 		// Wake the other callers of `NextAsync` later in the frame, so that the one that loaded this page gets its
 		// first entry.
-		platform.task.defer(() => this.changes.tell());
+		deferWithFallback(platform.task, () => this.changes.tell());
 	}
 }

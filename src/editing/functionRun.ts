@@ -5,6 +5,7 @@ import { reportBug } from "../util/diagnostics/invariant";
 import { warnOnce } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { CallResult, Closable, closeOpenDrafts, noYield, openDrafts, Savepoint } from "../util/noYield";
+import { deferWithFallback } from "../util/threads/defer";
 import { scriptTimeoutsOf, TIMEOUT_ERROR, warnOfTimeout } from "../util/threads/scriptTimeouts";
 import { deliverPending, events } from "./pendingEvents";
 
@@ -233,7 +234,7 @@ export function warnOfKeptEdits({ platform, by, parent }: FunctionRun): void {
 		"which can duplicate or destroy items. Change them after it has succeeded, or use a " +
 		"transaction. With the driver option strict or allOrNothing, a failed edit undoes such changes";
 	if (parent === undefined) warnOnce(platform, "partial_edit", text);
-	else platform.task.defer(() => isUndone(parent) || warnOnce(platform, "partial_edit", text));
+	else deferWithFallback(platform.task, () => isUndone(parent) || warnOnce(platform, "partial_edit", text));
 }
 
 /** Returns true if the current run has changed another profile, or the draft of another profile. */

@@ -42,8 +42,19 @@ export type EventQueue<T extends Array<unknown>> = Array<Delivery<T>>;
 
 /** The calls that have neither returned nor yielded, innermost last. */
 const calls = new Array<Call>();
+/** The thread that has made the outermost of {@link calls}. */
+let outermostCaller: thread | undefined;
 /** Increases whenever a delivery is queued, or a call of `deliver` begins. */
 let revision = 0;
+
+/**
+ * Returns the number of running calls. A script timeout in a listener ends them all (rule E29). If they still counted,
+ * their listeners' next events would be deferred forever.
+ */
+function runningCalls(): number {
+	if (!calls.isEmpty() && coroutine.status(outermostCaller!) === "dead") calls.clear();
+	return calls.size();
+}
 
 /** Returns the listener's outermost running call, if any. */
 function callOf(listener: object): Call | undefined {
@@ -74,7 +85,7 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 
 	/** Queues an event for the listeners that are connected now. A rollback of `run` discards it. */
 	public enqueue(run: FunctionRun | false, args: T): void {
-		const cause = calls[calls.size() - 1] as Call | undefined;
+		const cause = calls[runningCalls() - 1] as Call | undefined;
 		if (cause !== undefined) cause.hasCausedEvent = true;
 		for (const listener of this.listeners) if (listener.connected) this.push({ listener, args, run, cause });
 	}
@@ -82,7 +93,7 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 	/** Delivers the queued events. Called from a listener, it first finishes the current event. */
 	public deliver(): void {
 		const { queue } = this;
-		const depth = calls.size();
+		const depth = runningCalls();
 		let search: Search | undefined;
 		revision += 1;
 		while (!queue.isEmpty()) {
@@ -95,6 +106,7 @@ export class OrderedSignal<T extends Array<unknown>> extends Signal<T> {
 			if (run !== false && isUndone(run)) continue;
 			const outer = depth > 0 ? callOf(listener) : undefined;
 			if (outer !== undefined) outer.latest = args[0];
+			if (depth === 0) outermostCaller = coroutine.running();
 			calls.push(delivery);
 			const { aroundListener } = running;
 			running.aroundListener = running.run;

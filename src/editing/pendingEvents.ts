@@ -1,4 +1,5 @@
 import { TaskLibrary } from "../platform/platform";
+import { deferWithFallback } from "../util/threads/defer";
 
 /** A signal with a queue of `onChanged` events. */
 interface Queueing {
@@ -22,7 +23,7 @@ export const events = {
 export function deliverLater(taskLibrary: TaskLibrary, signal: Queueing): void {
 	if (events.pending.includes(signal)) return;
 	events.pending.push(signal);
-	taskLibrary.defer(deliverPending);
+	deferWithFallback(taskLibrary, deliverPending);
 }
 
 /**

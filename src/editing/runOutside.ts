@@ -1,6 +1,7 @@
 import { Platform } from "../platform/platform";
 import { gameLine } from "../util/gameLine";
 import { isUndoable } from "../util/noYield";
+import { deferWithFallback } from "../util/threads/defer";
 import { inOwnThread } from "../util/threads/ownThread";
 import { Waiter } from "../util/waiter";
 import { findRun, FunctionRun, isUndone, repairIfTimedOut, running, warnOfKeptEdits } from "./functionRun";
@@ -29,7 +30,7 @@ export function runOutside<R>(
 	if (run === false) return body(false);
 	return inOwnThread(platform, () => {
 		const over = new Waiter<true>(platform);
-		platform.task.defer(() => over.resolve(true));
+		deferWithFallback(platform.task, () => over.resolve(true));
 		over.wait();
 		return body(run);
 	});

@@ -7,6 +7,7 @@ import { checkColon, checkDot } from "../util/callStyle";
 import { logWarning } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
 import { checkOptions, isA, isNumber, positiveInteger } from "../util/options";
+import { deferWithFallback } from "../util/threads/defer";
 import { gameCallsOf } from "../util/threads/gameCalls";
 import { inOwnThread } from "../util/threads/ownThread";
 import { EscrowCoordinator } from "./coordinator";
@@ -113,7 +114,7 @@ class OpenStock implements Stock<object, unknown> {
 		if (shards.mismatch !== undefined) return err(shards.mismatch);
 		if (shards.open().isEmpty()) return ok({ status: "refused" });
 		// Check the shard count in parallel with saving the payment.
-		kind.keys.context.store.platform.task.defer(() => shards.check());
+		deferWithFallback(kind.keys.context.store.platform.task, () => shards.check());
 		const target = { Key: name, Shards: size.shards, Count: size.count };
 		return coordinator.run(kind, payer, target, input) as Result<EscrowOutcome<number>>;
 	}

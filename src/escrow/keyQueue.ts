@@ -1,6 +1,7 @@
 import { BatonError } from "../errors";
 import { ResolverContext } from "../recovery/context";
 import { ConditionVariable } from "../util/threads/conditionVariable";
+import { deferWithFallback } from "../util/threads/defer";
 import { runRestartable } from "../util/threads/restartable";
 import { BackOff, doubling, pauseAfter } from "../util/threads/retry";
 import { keepWorking } from "../util/threads/worker";
@@ -158,7 +159,7 @@ export class KeyQueue {
 	private answer(asked: Asked, verdict: Verdict | undefined): void {
 		this.asks = this.asks.filter((other) => other !== asked);
 		// Deferred, because the resumed caller may reenter this queue.
-		this.parts.context.store.platform.task.defer(() => asked.verdict.resolve(verdict));
+		deferWithFallback(this.parts.context.store.platform.task, () => asked.verdict.resolve(verdict));
 	}
 
 	private wake(): void {

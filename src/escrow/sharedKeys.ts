@@ -5,6 +5,7 @@ import { MessageRules } from "../record/inbox/messageRules";
 import { ResolverContext } from "../recovery/context";
 import { logWarning } from "../util/diagnostics/warnings";
 import { ConditionVariable } from "../util/threads/conditionVariable";
+import { deferWithFallback } from "../util/threads/defer";
 import { Archive, ARCHIVE_STORE } from "./archive";
 import { overloaded } from "./escrowErrors";
 import { KeyQueue } from "./keyQueue";
@@ -63,7 +64,7 @@ export class SharedKeys {
 		const result = save();
 		this.saving -= 1;
 		// Defer waking the keys' queues, so that the caller can add its request first.
-		this.context.store.platform.task.defer(() => this.saved.tell());
+		deferWithFallback(this.context.store.platform.task, () => this.saved.tell());
 		return result;
 	}
 

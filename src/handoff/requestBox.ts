@@ -1,4 +1,5 @@
 import { Platform } from "../platform/platform";
+import { deferWithFallback } from "../util/threads/defer";
 import { HANDOFF } from "../util/timing";
 import { MemoryDriver } from "./memoryDriver";
 import { isRequest, RequestMessage } from "./wire";
@@ -74,7 +75,7 @@ export class RequestBox {
 			const requests = requestsIn(box?.status === "found" ? box.value : undefined);
 			for (const request of requests) {
 				// Deferred, so that a script timeout in the game's handlers does not end this loop.
-				if (!seen.has(idOf(request))) this.platform.task.defer(() => this.onRequest(request));
+				if (!seen.has(idOf(request))) deferWithFallback(this.platform.task, () => this.onRequest(request));
 			}
 			seen = new Set(requests.map(idOf));
 		}

@@ -5,6 +5,7 @@ import { sentAt } from "../record/inbox/messageIds";
 import { StoredRecord } from "../record/types";
 import { logWarning } from "../util/diagnostics/warnings";
 import { ConditionVariable } from "../util/threads/conditionVariable";
+import { deferWithFallback } from "../util/threads/defer";
 import { Board } from "./board";
 import { endOfWeek, weekOf } from "./boardStore";
 import { UserEntries } from "./userEntries";
@@ -107,7 +108,7 @@ export class Publisher<T extends object> implements RecordFollower {
 			this.distrust(userId).runAtPace(SESSION_PACE_SECONDS);
 		}
 		// Check again once the session has received any messages that this write found.
-		this.platform.task.defer(() => {
+		deferWithFallback(this.platform.task, () => {
 			if (session.inbox.hasUnsaved()) this.distrust(userId).runAtPace(SESSION_PACE_SECONDS);
 		});
 		if (session.profile.active || !isAnswered) return;

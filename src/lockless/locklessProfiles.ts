@@ -4,6 +4,7 @@ import { err, ok, Result } from "../result";
 import { Autosave } from "../session/writes/autosave";
 import { logWarning } from "../util/diagnostics/warnings";
 import { ConditionVariable } from "../util/threads/conditionVariable";
+import { deferWithFallback } from "../util/threads/defer";
 import { gameCallsOf } from "../util/threads/gameCalls";
 import { LocklessHandle } from "./locklessHandle";
 import { OpenLockless } from "./openLockless";
@@ -71,7 +72,7 @@ export class LocklessProfiles<T extends object> {
 	public planEarlyFlush(): void {
 		const { platform, budget } = this.context.store;
 		// Deferred, to include the edits with which the game's shutdown code begins.
-		platform.task.defer(() => {
+		deferWithFallback(platform.task, () => {
 			const isShort = budget?.coversReleases(this.all.size()) === false;
 			for (const profile of this.all) if (isShort || profile.isKnownSmall()) profile.queue.keepUp();
 		});

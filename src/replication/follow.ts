@@ -6,6 +6,7 @@ import { WarningCode } from "../util/diagnostics/warningCodes";
 import { logWarning } from "../util/diagnostics/warnings";
 import { errorText } from "../util/errorText";
 import { checkOptions, Rules } from "../util/options";
+import { deferWithFallback } from "../util/threads/defer";
 
 /** Limits the warnings, since a mistake in a game's function repeats for every player and change. */
 const MAX_WARNINGS = 10;
@@ -43,7 +44,7 @@ export function followProfiles<T extends object>(
 	// The connection must outlive the calling script.
 	driver.platform.task.spawn(() =>
 		// Deferred until after the game's `PlayerRemoving` handlers, which may still edit the profile.
-		players.PlayerRemoving.Connect((player) => driver.platform.task.defer(stop, player)),
+		players.PlayerRemoving.Connect((player) => deferWithFallback(driver.platform.task, () => stop(player))),
 	);
 	for (const player of players.GetPlayers()) {
 		const profile = driver.get(player.UserId);

@@ -6,6 +6,7 @@ import { StoredMessage } from "../record/types";
 import { LockLoss, writeStatusOf } from "../record/write";
 import { Result } from "../result";
 import { warnOnce } from "../util/diagnostics/warnings";
+import { deferWithFallback } from "../util/threads/defer";
 import { BackOff } from "../util/threads/retry";
 import { SharedCall } from "../util/threads/sharedCall";
 import { SessionContext } from "./context";
@@ -96,7 +97,7 @@ export class SessionInbox<T extends object> {
 		// The memory backend responds at once, so this can run inside an edit, whose result or rollback would
 		// overwrite the message's effect.
 		if (running.run !== false) {
-			host.context.store.platform.task.defer(() => this.deliver());
+			deferWithFallback(host.context.store.platform.task, () => this.deliver());
 			return;
 		}
 		// Do not apply messages during a commit either, since rolling it back would erase their effect.

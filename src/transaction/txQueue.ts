@@ -3,6 +3,7 @@ import { Platform } from "../platform/platform";
 import { COPIES } from "../record/traffic";
 import { UnlistedEdits } from "../session/unlistedEdits";
 import { perPlatform } from "../util/perPlatform";
+import { deferWithFallback } from "../util/threads/defer";
 import { BodyResult, runSteps, withCleanup } from "../util/threads/scriptTimeouts";
 import { POLL_SECONDS } from "../util/timing";
 import { awaitStart, backpressureOf } from "./backpressure";
@@ -126,7 +127,9 @@ class TxQueue {
 			this.startDue();
 		};
 		// Start the next commit in a deferred thread, so that a `save` of the key gets its turn between two commits.
-		const planNext = (): unknown => keys.isEmpty() || this.platform.task.defer(startNext);
+		const planNext = (): void => {
+			if (!keys.isEmpty()) deferWithFallback(this.platform.task, startNext);
+		};
 		runSteps(this.platform, [...unreserves, ...replies, planNext]);
 	}
 

@@ -11,6 +11,7 @@ import { isBroken, reportBug } from "../util/diagnostics/invariant";
 import { Metric } from "../util/diagnostics/metrics";
 import { Signal } from "../util/signal";
 import { ConditionVariable } from "../util/threads/conditionVariable";
+import { deferWithFallback } from "../util/threads/defer";
 import { frameShare } from "../util/threads/frameShare";
 import { BodyResult, unwrapResult, withCleanup } from "../util/threads/scriptTimeouts";
 import { TAILS } from "../util/timing";
@@ -454,7 +455,7 @@ export class WriteAheadLog {
 		// Even with no delay, defer the log write. Saves that waited for the previous one must start first, or they
 		// would have to wait again.
 		if (seconds > 0) taskLibrary.delay(seconds, run);
-		else taskLibrary.defer(run);
+		else deferWithFallback(taskLibrary, run);
 	}
 
 	private writeGeneration(): LogWriteOutcome {

@@ -2,6 +2,7 @@ import { BoundPosts } from "../../src/dropIn/boundPosts";
 import { Overwrites } from "../../src/dropIn/warnings/overwrites";
 import { UnlistedEdits } from "../../src/session/unlistedEdits";
 import { LiveData } from "../../src/session/liveData";
+import { deferWithFallback } from "../../src/util/threads/defer";
 import { ScriptTimeouts } from "../../src/util/threads/scriptTimeouts";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
@@ -61,6 +62,15 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		rules: ["E29"],
 		scriptedOnly,
 		breaks: (load) => replace(timeouts(load), "repair", () => () => {}),
+	},
+	{
+		name: "no timer replaces a lost deferred thread",
+		rules: ["E30"],
+		scriptedOnly: "the search loses no deferred thread",
+		breaks: (load) => {
+			const module = load("src/util/threads/defer") as { deferWithFallback: typeof deferWithFallback };
+			module.deferWithFallback = (tasks, body) => tasks.defer(body);
+		},
 	},
 	{
 		name: "a trade's message is freed before the decision",

@@ -59,6 +59,7 @@ export {
 	runFunction,
 	running,
 } from "../../editing/functionRun";
+export { deferWithFallback } from "../../util/threads/defer";
 export { deferRestartable, runRestartable } from "../../util/threads/restartable";
 export { MAX_TIMEOUTS, runSteps, scriptTimeoutsOf, unwrapResult, withCleanup } from "../../util/threads/scriptTimeouts";
 export { gameCallsOf } from "../../util/threads/gameCalls";

@@ -1,6 +1,7 @@
 import { Platform } from "../../platform/platform";
 import { perPlatform } from "../../util/perPlatform";
 import { ConditionVariable } from "../../util/threads/conditionVariable";
+import { deferWithFallback } from "../../util/threads/defer";
 import { runRestartable } from "../../util/threads/restartable";
 import { COMMIT, USUAL_SECONDS } from "../../util/timing";
 import { Waiter } from "../../util/waiter";
@@ -232,7 +233,7 @@ export class Backlog {
 	public awaitEditor(): boolean {
 		if (this.telling === 0) return false;
 		const over = new Waiter<true>(this.platform);
-		this.platform.task.defer(() => over.resolve(true));
+		deferWithFallback(this.platform.task, () => over.resolve(true));
 		over.wait();
 		// No handler is running now, but one that had a script timeout is still counted.
 		this.telling = 0;

@@ -7,6 +7,7 @@ import { Platform } from "../../platform/platform";
 import { err, ok, Result } from "../../result";
 import { invariant, isBroken, reportBug } from "../../util/diagnostics/invariant";
 import { ConditionVariable } from "../../util/threads/conditionVariable";
+import { deferWithFallback } from "../../util/threads/defer";
 import { Operation } from "../../util/threads/operation";
 import { BackOff, Retry } from "../../util/threads/retry";
 import { BodyResult, runSteps, unwrapResult, withCleanup } from "../../util/threads/scriptTimeouts";
@@ -303,7 +304,7 @@ export class WriteQueue {
 		const [isOk, result] = pcall(change);
 		if (isOk) return result;
 		// End the profile in a deferred thread, since the caller may be in the middle of several state changes.
-		this.platform.task.defer(() => this.endIfBroken(result));
+		deferWithFallback(this.platform.task, () => this.endIfBroken(result));
 		error(result, 0);
 	}
 

@@ -1,6 +1,7 @@
 import { Platform } from "../../platform/platform";
 import { perPlatform } from "../perPlatform";
 import { SHUTDOWN } from "../timing";
+import { deferWithFallback } from "./defer";
 
 /** The fix in warnings of an edit or send that came too late in a shutdown. */
 export const SHUTDOWN_CURE =
@@ -107,7 +108,7 @@ export class GameCalls {
 	private deferHandlers(): void {
 		const { writingHandlers: handlers } = this;
 		if (handlers.isEmpty()) return;
-		this.platform.task.defer(() => {
+		deferWithFallback(this.platform.task, () => {
 			if (this.running().some(([, kind]) => isWriting(kind))) while (!handlers.isEmpty()) handlers.shift()!();
 		});
 	}
