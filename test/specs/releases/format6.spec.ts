@@ -31,7 +31,8 @@ export = () => {
 
 						const primary = world.services.memory.memory.inspect(TAILS_NAME, writer.server.jobId)!;
 						same((primary.value as Generation).V, 1, "the form of the primary log");
-						same(writer.coins(), 100, "the coins in the record");
+						// Without heartbeats, the server also saves its records. Only the log has the last coin.
+						same(writer.coins(), store === undefined ? 102 : 100, "the coins in the record");
 						const coins = USERS.map((user) => reader.joinUntilIn(user, 900).profile.data.coins);
 						same(coins.join(","), "103,103,103", "the coins");
 					});
