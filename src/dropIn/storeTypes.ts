@@ -3,7 +3,10 @@ import { ProfileSignal } from "./emitter";
 export type LastSaveReason = "Manual" | "External" | "Shutdown";
 export type DataStoreState = "NotReady" | "NoInternet" | "NoAccess" | "Access";
 
-/** The numeric constants of `SetConstant`: those of ProfileStore, and three of Baton's own. Times are in seconds. */
+/**
+ * The numeric constants of `SetConstant`: those of ProfileStore, and three of Baton's own. Times are in seconds, and
+ * `math.huge` means never.
+ */
 export type ProfileConstant =
 	| "AUTO_SAVE_PERIOD"
 	| "LOAD_REPEAT_PERIOD"
