@@ -244,12 +244,21 @@ export class ServerBudget {
 
 	/** How many requests are left. */
 	public left(kind: RequestKind): number {
-		return math.max(math.floor(this.bucket(kind).available()), 0);
+		// A frame can fall on the very instant of a refill. The default keeps that tie, so that games' seeds do not change.
+		const owed = this.world.switches.engineRules && this.isOwedNow(kind) ? 1 : 0;
+		return math.max(math.floor(this.bucket(kind).available()) - owed, 0);
 	}
 
 	/** Credits the time so far, before the number of players changes. */
 	public fill(): void {
 		for (const kind of kinds) this.bucket(kind).fill();
+	}
+
+	/** Returns true if a queued request takes one request of `kind` at this instant. */
+	private isOwedNow(kind: RequestKind): boolean {
+		for (const [last, { at }] of this.wakeUps)
+			if (at < this.world.scheduler.now + 1e-6 && this.queues.get(last)![0]?.kinds.includes(kind)) return true;
+		return false;
 	}
 
 	private tryTake(needed: ReadonlyArray<RequestKind>): boolean {
