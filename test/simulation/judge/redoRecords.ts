@@ -64,10 +64,11 @@ export function whyUnexecuted(checker: CheckerContext, edit: Edit, take: Take): 
 	const { stoppedAt, ofStores } = checker.incidentsOf(server);
 	const isOfRedo = (key = "", store = ""): boolean =>
 		redoKeys.includes(key) || store === MARKER_STORE || key.sub(1, 6) === "CKTxn_";
-	// Its server only missed heartbeats, and has kept writing.
-	const isAlive = stoppedAt > take.at && !ofStores.isEmpty();
 	// The recovery of another participant may have abandoned the redo record long before.
 	const takes = [take, ...redoKeys.mapFiltered((key) => checker.trail.takeOf(server, key, take.at))];
+	// Its server only missed heartbeats, and has kept writing after it lost one of the redo record's locks.
+	const isAlive =
+		!ofStores.isEmpty() && takes.some((each) => each.at < stoppedAt && (each === take || each.at >= landed!.at));
 	const isFailing = server.world.servers.some(
 		(taker) =>
 			taker !== server &&

@@ -60,16 +60,15 @@ class Stage {
 		this.save(A, [], server);
 	}
 
-	/** With `isRedo`, the log is in a redo record instead of the tail. */
-	public generation(key: string, log: Array<number>, isRedo = false): void {
+	/** With `isRedo`, the log is in a redo record instead of the tail, which `partner` then shares. */
+	public generation(key: string, log: Array<number>, isRedo = false, partner = key): void {
 		const { holder } = this;
 		const { Data } = this.world.store(STORE).get<StoredRecord>(key)!;
 		const whole = { L: [[holder.name, 0, 99]], P: patchOf({ log }, [Data as defined]) };
-		const tail = isRedo ? { L: whole.L, N: { ...whole, Of: 1 } } : whole;
+		const tail = isRedo ? { L: whole.L, N: { ...whole, Of: partner === key ? 1 : 2 } } : whole;
+		const tails = { [partner]: tail, [key]: tail };
 		const map = holder.platform.memoryStores.GetHashMap(TAILS);
-		holder.run(() =>
-			pcall(() => map.UpdateAsync(holder.jobId, () => ({ V: 2, G: 1, T: { d: { [key]: tail } } }), 999)),
-		);
+		holder.run(() => pcall(() => map.UpdateAsync(holder.jobId, () => ({ V: 2, G: 1, T: { d: tails } }), 999)));
 	}
 
 	/** Generations fail for so many seconds. */
@@ -395,6 +394,22 @@ export = () => {
 				world.wait(1);
 				if (isWiped) world.services.memory.memory.flush();
 				stage.load(A, []);
+			});
+		});
+
+		it("a redo record may be missing if its server was still running when a replay fenced a partner's lock", () => {
+			draws(true, false, "was in the primary at", (isRunning, stage, world) => {
+				stage.judge.commits.begin(stage.holder, [A, B]);
+				stage.edit();
+				stage.generation(A, [1], true, B);
+				stage.failOnce();
+				if (!isRunning) stage.holder.crash();
+				stage.fence(B);
+				world.wait(1);
+				if (isRunning) stage.holder.crash();
+				world.wait(20);
+				stage.load(A, []);
+				stage.other.platform.warn(`"${A}": its edits are dropped [edits_dropped]`);
 			});
 		});
 
