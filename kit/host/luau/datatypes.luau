@@ -4,6 +4,7 @@ local api = import("api")
 
 local FILES = {
 	vectors = { "Vector2", "Vector2int16", "Vector3", "Vector3int16" },
+	capabilities = { "SecurityCapabilities" },
 	cframe = { "CFrame" },
 	colors = { "BrickColor", "Color3" },
 	dateTime = { "DateTime" },

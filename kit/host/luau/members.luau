@@ -21,6 +21,7 @@ local FILES = {
 	runtime = { "BaseScript", "DataModel", "DataStoreOptions", "RunService", "Workspace" },
 	remotes = { "BindableEvent", "BindableFunction", "RemoteEvent", "RemoteFunction", "UnreliableRemoteEvent" },
 	players = { "Humanoid", "Player", "Players", "Team", "Teams" },
+	playerInfo = { "Chat", "FriendPages", "GroupService", "LocalizationService", "PolicyService", "TextFilterResult", "TextService" },
 	spatial = { "Attachment", "BasePart", "Model", "PVInstance" },
 	teleports = { "TeleportOptions", "TeleportService" },
 	pathfinding = { "Path", "PathfindingService" },

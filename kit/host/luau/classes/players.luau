@@ -79,6 +79,15 @@ function Players.GetUserThumbnailAsync(_, userId: number, kind: any, size: any):
 	return `rbxthumb://type={name}&id={userId}&w={width}&h={height}`, true
 end
 
+function Players.GetFriendsAsync(state: State): any
+	return state.world.create("FriendPages")
+end
+
+local function defaultAvatar(state: State): any
+	return state.world.create("HumanoidDescription")
+end
+Players.GetHumanoidDescriptionFromUserId, Players.GetHumanoidDescriptionFromUserIdAsync = defaultAvatar, defaultAvatar
+
 local Player = { LocaleId = "en-us", Neutral = true, CanLoadCharacterAppearance = true, Team = {} }
 
 local ANSWERS = {
@@ -139,7 +148,7 @@ function Teams.GetTeams(state: State): { any }
 	return filter(state.proxy:GetChildren(), "ClassName", "Team")
 end
 
-local Humanoid = { Health = { default = 100 }, RootPart = {} }
+local Humanoid = { Health = { default = 100 }, RootPart = {}, GetAppliedDescription = defaultAvatar }
 
 function Humanoid.Health.set(state: State, wanted: number)
 	local health = math.max(0, math.min(wanted, state.proxy.MaxHealth))

@@ -6,6 +6,7 @@ local instances = import("instances")
 local signals = import("signal")
 local stored = import("values/stored")
 local tree = import("tree")
+local Enum = import("values/enums")
 
 type State = any
 
@@ -15,6 +16,10 @@ end
 
 local function yes(): boolean
 	return true
+end
+
+local function none(): { any }
+	return {}
 end
 
 local CollectionService = {}
@@ -38,6 +43,13 @@ function CollectionService.GetInstanceRemovedSignal(state: State, tag: string): 
 end
 
 local MarketplaceService = { UserOwnsGamePassAsync = no, PlayerOwnsAsset = no, PlayerOwnsAssetAsync = no, ReceiptHandlers = {} }
+function MarketplaceService.GetUserSubscriptionStatusAsync(): { IsSubscribed: boolean, IsRenewing: boolean }
+	return { IsSubscribed = false, IsRenewing = false }
+end
+function MarketplaceService.GetUserSubscriptionDetailsAsync(): { SubscriptionState: any }
+	return { SubscriptionState = Enum.SubscriptionState.NeverSubscribed }
+end
+MarketplaceService.GetUserSubscriptionPaymentHistoryAsync = none
 -- Not Roblox's: kit/api/processReceipt.ts reads it.
 function MarketplaceService.ReceiptHandlers.get(state: State): { any }
 	state.handlers = state.handlers or {}
@@ -103,7 +115,7 @@ function PhysicsService.CollisionGroupsAreCollidable(state: State, a: string, b:
 end
 
 return {
-	BadgeService = { UserHasBadge = no, UserHasBadgeAsync = no, AwardBadge = yes, AwardBadgeAsync = yes },
+	BadgeService = { UserHasBadge = no, UserHasBadgeAsync = no, CheckUserBadgesAsync = none, AwardBadge = yes, AwardBadgeAsync = yes },
 	CollectionService = CollectionService,
 	Debris = Debris,
 	Lighting = Lighting,

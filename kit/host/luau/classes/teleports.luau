@@ -65,6 +65,7 @@ local function refuse(state: State, trip: Trip, result: any, message: string)
 	for _, player in trip.players do
 		local options = state.world.create("TeleportOptions")
 		options.ServerInstanceId, options.ReservedServerAccessCode = trip.jobId or "", trip.accessCode or ""
+		options.ReservedServerId = if trip.accessCode then "" else trip.privateServerId or ""
 		options:SetTeleportData(trip.joinData.TeleportData)
 		tree.fire(state, "TeleportInitFailed", player, result, message, trip.placeId, options)
 	end
@@ -110,6 +111,9 @@ function TeleportService.TeleportAsync(state: State, placeId: number, players: {
 		accessCode = newAccessCode(state)
 	end
 	local trip = tripOf(state, placeId, players, options:GetTeleportData(), jobId, accessCode)
+	if not (jobId or accessCode) then
+		trip.privateServerId = unlessEmpty(options.ReservedServerId)
+	end
 	awaitRoblox(state)
 	send(state, trip)
 	local result = state.world.create("TeleportAsyncResult")

@@ -26,6 +26,10 @@ end
 function decoders.Content(uri: string): any
 	return types.Content.fromUri(uri)
 end
+-- Roblox does not document the bits that a place stores.
+function decoders.SecurityCapabilities(): any
+	return types.SecurityCapabilities.new()
+end
 function decoders.Ray(parts: { number }): any
 	return types.Ray.new(types.Vector3.new(table.unpack(parts, 1, 3)), types.Vector3.new(table.unpack(parts, 4, 6)))
 end
@@ -67,7 +71,7 @@ end
 
 local ZEROS = {
 	number = 0, boolean = false, string = "", ContentId = "", Content = "", BrickColor = 1,
-	CFrame = {}, Color3 = {}, Rect = {}, UDim = {}, UDim2 = {}, Vector2 = {}, Vector3 = {},
+	CFrame = {}, Color3 = {}, Rect = {}, SecurityCapabilities = 0, UDim = {}, UDim2 = {}, Vector2 = {}, Vector3 = {},
 }
 
 -- The value of a property that has no listed default; nil if its type has no neutral value.
