@@ -1,5 +1,6 @@
 import { Moment } from "../api/host";
 import { SeededRandom } from "../cloud/random";
+import { CHECK_FAILED } from "./actionResults";
 import { ActingPlayer } from "./chaosPlayer";
 import { GameServer } from "./gameServers";
 import { Scene } from "./scene";
@@ -13,7 +14,7 @@ export class ActionRun {
 	/** The user ids that the action has picked with `partner`, `friend` or `neighbour`. */
 	public readonly targets = new Set<number>();
 	private readonly players = new Map<User, ActingPlayer>();
-	/** The log line that announces the action. Its first remote call is appended if nothing happened in between. */
+	/** The log line that announces the action. Its first step is appended if nothing happened in between. */
 	private opening?: Line;
 
 	public constructor(
@@ -30,6 +31,7 @@ export class ActionRun {
 		const { scene, name, actor, on } = this;
 		const player = this.playerOf(actor);
 		on.server.spawn(() => {
+			scene.results.begin(name);
 			const action = on.chaos().actions[name];
 			scene.performed.set(name, (scene.performed.get(name) ?? 0) + 1);
 			this.opening = scene.story.tell(`${actor.name} does "${name}"`);
@@ -46,15 +48,34 @@ export class ActionRun {
 	}
 
 	public noteCall(user: User, remote: string, args: ReadonlyArray<defined>): void {
-		const { scene, name, actor, opening } = this;
 		const call = `${remote}(${showAll(args)})`;
-		this.opening = undefined;
-		if (user === actor && opening !== undefined && scene.story.isLatest(opening)) opening.text += `: ${call}`;
-		else scene.story.tell(`${user.name} sends ${call} in ${actor.name}'s "${name}"`);
-		scene.watch?.lookAround();
+		this.noteStep(user, call, `sends ${call}`);
+	}
+
+	public noteTrigger(user: User, target: string | Instance): void {
+		const step = `triggers ${typeIs(target, "Instance") ? target.GetFullName().gsub("%.", "/")[0] : target}`;
+		this.noteStep(user, step, step);
+	}
+
+	/** Fails the game, and throws to end the action. */
+	public failCheck(text: string): never {
+		const { scene, name, actor } = this;
+		const action = `${actor.name}'s "${name}"`;
+		scene.story.tell(`the check "${text}" fails in ${action}`);
+		scene.results.failCheck({ text, detail: `the check fails in ${action}\n${debug.traceback()}` });
+		error(CHECK_FAILED, 0);
 	}
 
 	public noteAnswer(user: User, remote: string, answer: unknown): void {
 		if (answer !== undefined) this.scene.story.tell(`    ${remote} answers ${user.name}: ${show(answer)}`);
+	}
+
+	/** Appends `brief` to the action's opening line if it can, and otherwise logs that the user does `deed`. */
+	private noteStep(user: User, brief: string, deed: string): void {
+		const { scene, name, actor, opening } = this;
+		this.opening = undefined;
+		if (user === actor && opening !== undefined && scene.story.isLatest(opening)) opening.text += `: ${brief}`;
+		else scene.story.tell(`${user.name} ${deed} in ${actor.name}'s "${name}"`);
+		scene.watch?.lookAround();
 	}
 }

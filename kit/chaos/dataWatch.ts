@@ -64,6 +64,14 @@ export class DataWatch {
 		return this.stays.some((stay) => stay.seat === seat && stay.history !== undefined);
 	}
 
+	/** Returns a player's current data, or nothing if `dataOf` has none, fails or yields. */
+	public dataOf({ on, player }: Seat): object | undefined {
+		const dataOf = (this.modules.get(on) || undefined)?.dataOf;
+		if (dataOf === undefined || this.hasYielded || player.Parent === undefined) return undefined;
+		const [isFine, data] = coroutine.resume(coroutine.create(dataOf), player);
+		return isFine && typeIs(data, "table") ? data : undefined;
+	}
+
 	public felt(): Felt {
 		const now = this.world.now();
 		const gifts = this.gifts.all();

@@ -1,12 +1,14 @@
 import { Server } from "../cloud/server";
 import { World } from "../cloud/world";
+import { ActionErrors } from "./actionResults";
 import { Felt } from "./dataWatch";
 import { CommitCounter } from "./commitCounter";
+import { RemoteEffect } from "./remoteEffects";
 import { Scene } from "./scene";
 
 /** The statistics of one game. */
 export interface Figures {
-	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number }>;
+	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number; readonly errors?: ActionErrors }>;
 	readonly trades: number;
 	readonly purchases: number;
 	readonly messages: number;
@@ -16,6 +18,10 @@ export interface Figures {
 	readonly untried: ReadonlyArray<string>;
 	/** Set only if the `chaos` module has `dataOf`. */
 	readonly felt?: Felt;
+	/** Empty unless the `chaos` module has `dataOf`. */
+	readonly effects: ReadonlyArray<RemoteEffect>;
+	/** The rules that began to hold although no data was stored since they had failed. */
+	readonly healedRules: ReadonlyArray<string>;
 }
 
 /** When a server began to close, if it has. */
@@ -23,9 +29,11 @@ export function closingAt({ trace }: World, { name }: Server): number | undefine
 	return trace.events.find(({ server, text }) => server === name && text.sub(1, 8) === "shutdown")?.at;
 }
 
-export function figuresOf({ world, chaos, users, performed, watch }: Scene, counter: CommitCounter): Figures {
+export function figuresOf(scene: Scene, counter: CommitCounter): Figures {
+	const { world, chaos, users, performed, results, watch, effects, healedRules } = scene;
 	const actions = new Array<Figures["actions"][number]>();
-	for (const [name] of pairs(chaos.actions)) actions.push({ name, count: performed.get(name) ?? 0 });
+	for (const [name] of pairs(chaos.actions))
+		actions.push({ name, count: performed.get(name) ?? 0, errors: results.errors.get(name) });
 	const kicked = users.visits.filter(({ seat: { on, player, leftAt = math.huge } }) => {
 		const kick = on.server.kicks.find((each) => each.player === player);
 		return kick !== undefined && kick.at < math.min(leftAt, closingAt(world, on.server) ?? math.huge);
@@ -38,5 +46,7 @@ export function figuresOf({ world, chaos, users, performed, watch }: Scene, coun
 		kicks: kicked.size(),
 		untried: (["slowCalls", "exploiters"] as const).filter((option) => !chaos[option]),
 		felt: watch?.felt(),
+		effects: effects?.all() ?? [],
+		healedRules: [...healedRules],
 	};
 }

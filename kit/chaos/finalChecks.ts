@@ -95,13 +95,20 @@ function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<Us
 }
 
 /** Checks the rules until they all pass or `SETTLE_SECONDS` are over, and returns the broken ones. */
-function judge({ world, users }: Scene, { server, chaos }: GameServer, played: ReadonlyArray<User>) {
+function judge(scene: Scene, { server, chaos }: GameServer, played: ReadonlyArray<User>) {
+	const { world, users, story, healedRules } = scene;
 	const deadline = world.now() + SETTLE_SECONDS;
 	const userIds = played.map(({ id }) => id);
 	const purchases = users.orders.map(({ user, productId }) => ({ userId: user.id, productId }));
 	const calm = new CalmGame(world, users, userIds, purchases);
+	let earlier = { at: 0, broken: [] as ReadonlyArray<Violation> };
 	for (;;) {
+		const at = world.now();
 		const broken = server.run(() => brokenRules(chaos(), calm));
+		for (const { text } of earlier.broken) {
+			if (!broken.some((each) => each.text === text) && !story.hasStoredSince(earlier.at)) healedRules.add(text);
+		}
+		earlier = { at, broken };
 		if (broken.isEmpty() || world.now() >= deadline) return broken;
 		world.wait(LOOK_EVERY_SECONDS);
 	}

@@ -15,7 +15,7 @@ export class SlowCalls {
 
 	/** Yields for 0.1 to 2 s, unless the server is empty or `shrink` has removed this delay. */
 	public delay(server: Server, method: string): void {
-		// A server must start at once because, unlike a real client, an action does not wait for its remote to exist.
+		// A slow start would only make the actions wait for their remotes, and then fail.
 		if (server.players().isEmpty()) return;
 		// The draw depends on the time, so that skipping one action does not change how long other calls take.
 		const id = tostring(math.floor(server.world.now() * 10));

@@ -2,7 +2,7 @@ import { Moment } from "../api/host";
 import { StoredVersion } from "../cloud/datastore/key-history";
 import { KickNote } from "../cloud/players";
 import { World } from "../cloud/world";
-import { isInternal } from "./internalNames";
+import { isInternal, isOfCommit } from "./internalNames";
 import { changesOf, dataIn, isRecord } from "./stored";
 
 interface StoredLine extends Moment {
@@ -28,6 +28,8 @@ export class Story {
 	private readonly leftAt = new Map<Player, number>();
 	private readonly stored = new Array<StoredLine>();
 	private readonly kicks = new Map<KickNote, Moment>();
+	/** When a trade's journal or a transaction's marker was last written. */
+	private committedAt = -math.huge;
 	private order = 0;
 
 	public constructor(private readonly world: World) {}
@@ -46,6 +48,12 @@ export class Story {
 
 	public tellStored(store: string, key: string, version: StoredVersion): void {
 		if (!isInternal(store, key)) this.stored.push({ ...this.stamp(), place: `${store}/${key}`, version });
+		else if (isOfCommit(store, key)) this.committedAt = this.world.now();
+	}
+
+	/** Returns true if a write at or after `at` has changed the game's data, or may have decided a commit. */
+	public hasStoredSince(at: number): boolean {
+		return this.committedAt >= at || this.storedLines().some((line) => line.at >= at);
 	}
 
 	/** Logs a join, a leave or a server's end, unless `isCalm`. */

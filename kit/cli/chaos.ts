@@ -5,6 +5,7 @@ import { StepFailure } from "../host/failure.js";
 import { buildGame, type BuiltGame } from "./buildGame.js";
 import { tableText } from "./chaosTable.js";
 import { noDataText, outcomeText, storyText, tallyText, untriedText, warningsText } from "./chaosText.js";
+import { actionErrorsText, healedText, leftOutText, notReachedText, unchangingText } from "./coverageText.js";
 import { findProject } from "./findProject.js";
 import { Notices } from "./notices.js";
 import { type ChaosOutcome, searchChaos } from "./searchChaos.js";
@@ -13,7 +14,7 @@ export const CHAOS_USAGE = `npx baton-kit chaos                     plays your g
 npx baton-kit chaos --seconds 600       sets the duration; --games 100: the number of games; --first 5000: the first seed
 npx baton-kit chaos --seed 7            plays one seed; --trace also prints the servers' output and requests
 npx baton-kit chaos --keep-going        continues after a broken rule, and counts the failing games
-npx baton-kit chaos --whole             prints the full trace instead of shortening it
+npx baton-kit chaos --whole             prints the full trace and lists instead of shortening them
 npx baton-kit chaos --place game.rbxl   syncs the project into a place saved from Studio
 npx baton-kit chaos --strict            also fails if a script is stuck in WaitForChild
 npx baton-kit chaos other.project.json  uses another Rojo project
@@ -102,19 +103,34 @@ function print({ game }: Subject, ...paragraphs: ReadonlyArray<string>): void {
 	for (const text of paragraphs) if (text !== "") console.log(`${game.files.translate(text)}\n`);
 }
 
+interface ReportFlags {
+	readonly strict?: boolean;
+	readonly whole?: boolean;
+}
+
 /** Prints a search's results and its `table`, which may be empty. Returns true if the search passed. */
-function report(subject: Subject, { failure, tally }: ChaosOutcome, table: string, isStrict: boolean): boolean {
+function report(subject: Subject, { failure, tally }: ChaosOutcome, table: string, flags: ReportFlags): boolean {
 	const { game, command, notices } = subject;
+	const { coverage } = tally;
+	const { strict = false, whole = false } = flags;
+	const notReached = notReachedText(coverage, whole, (line) => game.files.translate(line));
 	print(subject, notices.report());
 	if (failure !== undefined) {
+		// No player has acted in a game that does not start.
+		print(subject, failure.happened > 0 ? notReached : "");
 		console.log(game.files.translate(storyText(failure, command)));
 		return false;
 	}
-	const hasNoData = tally.hasNoData(!notices.isEmpty());
-	print(subject, warningsText(tally), tallyText(tally, command), ...(hasNoData ? [] : [table, untriedText(tally)]));
-	if (hasNoData) console.log(noDataText(tally));
-	else console.log(outcomeText(tally) + (notices.isEmpty() ? "" : `, with ${notices.waiting()}`));
-	return !hasNoData && tally.brokenGames === 0 && (!isStrict || notices.isEmpty());
+	print(subject, warningsText(tally), tallyText(tally, command), actionErrorsText(coverage), healedText(coverage));
+	if (tally.hasNoData(!notices.isEmpty())) {
+		print(subject, notReached);
+		console.log(noDataText(tally));
+		return false;
+	}
+	print(subject, table, unchangingText(coverage, whole), notReached, untriedText(tally));
+	const waiting = notices.isEmpty() ? "" : `, with ${notices.waiting()}`;
+	console.log(`${outcomeText(tally)}${waiting}; ${leftOutText(coverage)}`);
+	return tally.brokenGames === 0 && (!strict || notices.isEmpty());
 }
 
 /** Runs `baton-kit chaos`, and returns the exit code. */
@@ -171,11 +187,10 @@ export async function chaos(args: Array<string>): Promise<number> {
 		progress("");
 		return outcome;
 	};
-	const isStrict = values.strict === true;
 	const own = await subjectOf(positionals[0], values.place);
 	if (values.compare === undefined) {
 		const outcome = await search(own, games);
-		return report(own, outcome, tableText([{ ...own, ...outcome }]), isStrict) ? 0 : 1;
+		return report(own, outcome, tableText([{ ...own, ...outcome }]), values) ? 0 : 1;
 	}
 	const other = await subjectOf(values.compare, values.place);
 	const columns = new Array<Subject & ChaosOutcome>();
@@ -183,7 +198,7 @@ export async function chaos(args: Array<string>): Promise<number> {
 	for (const subject of [own, other]) {
 		const outcome = await search(subject, columns[0]?.tally.games ?? games, seconds / 2);
 		console.log(`${columns.length > 0 ? "\n" : ""}${subject.title}:\n`);
-		isPassed = report(subject, outcome, "", isStrict) && isPassed;
+		isPassed = report(subject, outcome, "", values) && isPassed;
 		// A game that does not start has nothing to compare.
 		if (outcome.failure !== undefined) return 1;
 		columns.push({ ...subject, ...outcome });

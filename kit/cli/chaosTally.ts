@@ -1,4 +1,5 @@
 import type { Figures, PlayedGame } from "./playedGame.js";
+import { SearchCoverage } from "./searchCoverage.js";
 
 /** The games that have broken one rule. */
 export interface RuleCount {
@@ -24,11 +25,14 @@ export class ChaosTally {
 	/** The total number of player actions and faults. */
 	public happened = 0;
 	public readonly figures = new Array<Figures>();
+	public readonly coverage = new SearchCoverage();
 	private readonly byKind = new Map<string, WarningCount>();
 	private readonly uses = new Set<PlayedGame["dataUse"]>();
 	private readonly byRule = new Map<string, Array<{ readonly seed: number; readonly hasException: boolean }>>();
 
-	public add({ seed, happened, dataUse, brokenRules, hasException, figures, warnings }: PlayedGame): void {
+	public add(game: PlayedGame): void {
+		const { seed, happened, dataUse, brokenRules, hasException, figures, warnings } = game;
+		this.coverage.add(game);
 		this.games += 1;
 		this.happened += happened;
 		this.uses.add(dataUse);

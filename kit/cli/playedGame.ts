@@ -13,15 +13,45 @@ export interface Felt {
 	readonly torn: number;
 }
 
+/** See `ActionErrors` in kit/chaos/actionResults.ts. */
+export interface ActionErrors {
+	readonly count: number;
+	readonly first: string;
+}
+
 /** See `Figures` in kit/chaos/figures.ts. */
 export interface Figures {
-	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number }>;
+	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number; readonly errors?: ActionErrors }>;
 	readonly trades: number;
 	readonly purchases: number;
 	readonly messages: number;
 	readonly kicks: number;
 	readonly untried?: ReadonlyArray<"slowCalls" | "exploiters">;
 	readonly felt?: Felt;
+	readonly effects?: ReadonlyArray<{ readonly remote: string; readonly hasChanged: boolean }>;
+	readonly healedRules?: ReadonlyArray<string>;
+}
+
+/** An instance whose handler a player can set off. */
+export interface Entrance {
+	readonly kind: "remote" | "prompt" | "click" | "touch";
+	/** The same for all its copies, on every server. */
+	readonly key: string;
+	readonly path: string;
+	readonly isUsed: boolean;
+}
+
+/** A call that the kit does not emulate. */
+export interface Refusal {
+	readonly name: string;
+	/** The script and line that made it first, or "" if that is unknown. */
+	readonly line: string;
+}
+
+/** What a game has reached and missed. See kit/host/luau/coverage.luau. */
+export interface Coverage {
+	readonly entrances: ReadonlyArray<Entrance>;
+	readonly refusals: ReadonlyArray<Refusal>;
 }
 
 /** The shortest game that was found in which a seed breaks a rule of the game. */
@@ -51,5 +81,6 @@ export interface PlayedGame {
 	readonly hasException: boolean;
 	/** Undefined if the game did not start. */
 	readonly figures?: Figures;
+	readonly coverage?: Coverage;
 	readonly warnings: ReadonlyArray<Warning>;
 }

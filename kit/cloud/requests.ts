@@ -103,7 +103,7 @@ export class Requests {
 		apply: (context: ApplyContext) => ApplyOutcome<T>,
 	): T {
 		if (!server.runner.alive) sleepForever();
-		const thread = coroutine.running();
+		const thread = server.runner.waitingThread();
 		const flight = new Flight<T>(this.setting, server, descriptor, apply, (reply) =>
 			server.runner.resume(thread, reply),
 		);

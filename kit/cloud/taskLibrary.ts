@@ -103,7 +103,7 @@ export function createTaskLibrary(runner: Runner, scheduler: Scheduler, switches
 		},
 		wait: (seconds = 0) => {
 			if (!coroutine.isyieldable()) error("thread is not yieldable", 0);
-			const thread = coroutine.running();
+			const thread = runner.waitingThread();
 			const start = scheduler.now;
 			rejectScheduled("wait", thread);
 			if (runner.alive) setTimer(seconds, schedule(thread, "waiting"));

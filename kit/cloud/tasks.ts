@@ -8,6 +8,17 @@ export interface Running {
 	readonly cpuClock?: () => number;
 	/** The size of the heap in KB when a server's own code last stopped. */
 	heapKb: number;
+	observer?: ThreadObserver;
+}
+
+/** Follows the threads of all servers. It must neither yield nor start threads. */
+export interface ThreadObserver {
+	/** The running code has made `thread`, has given an existing one to `task`, or is about to wait in it. */
+	scheduled(thread: thread, isNew: boolean): void;
+	/** `thread` is about to run. Calls nest when it resumes another thread. */
+	enter(thread: thread): void;
+	/** The thread that was entered last has yielded or ended. */
+	leave(): void;
 }
 
 export type ThreadErrorHandler = (cause: unknown, traceback: string, thread?: thread) => void;
@@ -58,6 +69,14 @@ export class Runner {
 	public threadOf(target: thread | Callback): thread {
 		const thread = typeIs(target, "thread") ? target : coroutine.create(target);
 		if (!this.owners.has(thread)) this.owners.set(thread, this.currentScript());
+		this.running.observer?.scheduled(thread, thread !== target);
+		return thread;
+	}
+
+	/** Returns the running thread, which is about to wait for a timer or a service. */
+	public waitingThread(): thread {
+		const thread = coroutine.running();
+		this.running.observer?.scheduled(thread, false);
 		return thread;
 	}
 
@@ -92,7 +111,9 @@ export class Runner {
 		else {
 			const isCounting = running.cpuClock !== undefined && this.startCounting();
 			this.resumedScript = owner;
+			running.observer?.enter(thread);
 			const [success, cause] = coroutine.resume(thread, ...args);
+			running.observer?.leave();
 			this.resumedScript = resumedScript;
 			if (isCounting) this.longestSeconds = math.max(this.longestSeconds, this.stopCounting());
 			if (!success) this.onError(cause, debug.traceback(thread), thread);
@@ -118,6 +139,7 @@ export class Runner {
 	): thread {
 		const thread = coroutine.create(callback);
 		this.owners.set(thread, owner);
+		this.running.observer?.scheduled(thread, true);
 		this.resume(thread, ...args);
 		return thread;
 	}

@@ -328,7 +328,7 @@ export class StoreHandle implements Store {
 		call.outcome = "cached";
 		call.answeredAt = call.at;
 		if (!this.world.switches.cachedReadYields) return;
-		const thread = coroutine.running();
+		const thread = this.server.runner.waitingThread();
 		this.world.scheduler.defer(() => this.server.runner.resume(thread));
 		coroutine.yield();
 	}

@@ -64,10 +64,19 @@ function api.advice(owner: string, name: string?): string
 	return `Supply your own implementation: cloud:startServer(\{ {field} })`
 end
 
--- Stands in for what the kit does not emulate. `shown` is how scripts write it.
+-- Throws for something that the kit does not emulate. `shown` is how scripts write it. A search hears of it through
+-- `onRefusal`, because the game may catch the error.
+function api.refuse(shown: string, advice: string): never
+	if api.onRefusal then
+		api.onRefusal(shown)
+	end
+	return api.raise(`{shown} needs the real Roblox. {advice}`)
+end
+
+-- Returns a function that refuses, to stand in for a member or a global.
 function api.missing(shown: string, owner: string, name: string?): () -> never
 	return function()
-		api.raise(`{shown} needs the real Roblox. {api.advice(owner, name)}`)
+		api.refuse(shown, api.advice(owner, name))
 	end
 end
 

@@ -3,6 +3,7 @@
 
 local addCongestion = import("congestion")
 local api = import("api")
+local coverage = import("coverage")
 local encode = import("json")
 local notices = import("notices")
 local servers = import("servers")
@@ -86,7 +87,9 @@ end
 
 local function play(seed, options)
 	emit({ type = "playing", seed = seed })
+	coverage.start()
 	local report = playChaos(seed, options.spared, boot)
+	report.coverage = coverage.finish()
 	notices.flush(function(notice: any)
 		emit({ type = "notice", notice = notice })
 	end)
@@ -109,6 +112,7 @@ local function runItem(item: string)
 		brokenRules = brokenRules,
 		figures = first.figures(),
 		warnings = first.warnings(),
+		coverage = first.coverage,
 		hasException = first.failure ~= nil and #first.exceptions() > 0,
 	}
 	-- A game that does not even start fails in the same way with every seed.

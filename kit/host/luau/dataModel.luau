@@ -180,7 +180,7 @@ return function(options: Options)
 			module = resolve(module, from)
 		end
 		if type(module) == "number" then
-			api.raise(`require({module}) needs the real Roblox. Put that module into your project, and require it there`)
+			api.refuse(`require({module})`, "Put that module into your project, and require it there")
 		end
 		local state = if type(module) == "userdata" then states[module] else nil
 		if state == nil or state.className ~= "ModuleScript" then

@@ -29,7 +29,7 @@ function notices.watch(world: any, warnings: { string }, traces: { [string]: str
 		local found, seen = {}, {}
 		for _, wait in world.waits do
 			-- The children of a character that has left can no longer come.
-			local matters = not wait.owner.isDestroyed and (wait.warning or not (notices.onlyStuck or wait.parent.isDestroyed))
+			local matters = not wait.owner.isDestroyed and (wait.isStuck or not (notices.onlyStuck or wait.parent.isDestroyed))
 			local text = `{tree.fullName(wait.parent)}:WaitForChild("{wait.name}")`
 			if matters and coroutine.status(wait.thread) == "suspended" and not isExpected(text) then
 				table.insert(found, { kind = "wait", text = text, trace = debug.traceback(wait.thread) })

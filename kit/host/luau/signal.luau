@@ -72,9 +72,12 @@ end
 
 -- A signal, how to fire it, and how to disconnect all its handlers. Each handler runs in its own thread; with
 -- the `runner` of an emulated server, in one of the script that connected it.
-function signals.new(spawn: Spawn, runner: any, order: string?): (any, Callback, () -> ())
+function signals.new(spawn: Spawn, runner: any, order: string?, onConnect: ((Callback) -> ())?): (any, Callback, () -> ())
 	local handlers = {}
 	local signal = signals.from(spawn, function(callback)
+		if onConnect then
+			onConnect(callback)
+		end
 		local entry = { callback = callback, owner = runner and runner:currentScript() }
 		entry.connection = signals.connection(function()
 			table.remove(handlers, table.find(handlers, entry))

@@ -10,6 +10,8 @@ export type State = {
 	className: string,
 	name: string,
 	parent: State?,
+	-- The parent from which it was last removed. Only a search keeps that.
+	formerParent: State?,
 	children: { State },
 	-- Properties that were set, and methods that a spec has replaced.
 	members: { [string]: any },
@@ -64,11 +66,20 @@ function tree.isInGame(state: State): boolean
 	return tree.isWithin(state, state.world.root)
 end
 
+-- Tells a search, through `onHandler`, that a script has connected to an event or set a callback.
+function tree.noteHandler(state: State, name: string, callback: any)
+	if tree.onHandler and type(callback) == "function" then
+		tree.onHandler(state, name, callback)
+	end
+end
+
 function tree.signalOf(state: State, name: string): any
 	state.events = state.events or {}
 	if state.events[name] == nil then
 		local world = state.world
-		local signal, fire, clear = signals.new(world.task.spawn, world.runner, world.switches.handlerOrder)
+		local signal, fire, clear = signals.new(world.task.spawn, world.runner, world.switches.handlerOrder, function(callback: any)
+			tree.noteHandler(state, name, callback)
+		end)
 		state.events[name] = { signal = signal, fire = fire, clear = clear }
 	end
 	return state.events[name].signal
@@ -149,6 +160,7 @@ function tree.setParent(state: State, parent: State?)
 		table.insert(parent.children, state)
 	end
 	if before then
+		state.formerParent = if tree.onHandler then before else nil
 		table.remove(before.children, table.find(before.children, state))
 		tree.fire(before, "ChildRemoved", state.proxy)
 	end

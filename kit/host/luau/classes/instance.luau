@@ -66,6 +66,14 @@ function Instance.GetActor(state: State): any
 	return if state.className == "Actor" then state.proxy else Instance.FindFirstAncestorOfClass(state, "Actor")
 end
 
+-- Whether an instance was destroyed or belongs to a player who has left, so that no script gives it children any more.
+local function isGone(state: State): boolean
+	while state.parent do
+		state = state.parent
+	end
+	return state.isDestroyed or state.className == "Player"
+end
+
 function Instance.WaitForChild(state: State, name: string | number, seconds: number?): any
 	local child = tree.childNamed(state, tostring(name))
 	if child then
@@ -94,6 +102,7 @@ function Instance.WaitForChild(state: State, name: string | number, seconds: num
 			wait.finish(nil)
 		elseif seconds == nil then
 			wait.warning = `Infinite yield possible on '{tree.fullName(state)}:WaitForChild("{name}")'`
+			wait.isStuck = not isGone(state)
 			world.options.warn(wait.warning)
 		end
 	end)

@@ -3,6 +3,7 @@
 
 local api = import("api")
 local define = import("values/define")
+local instances = import("instances")
 local transfer = import("transfer")
 local tree = import("tree")
 
@@ -18,7 +19,7 @@ local function isPlayer(value: any): boolean
 	return if state then state.className == "Player" else type(value) == "table" and value.UserId ~= nil
 end
 
-local RemoteEvent, RemoteFunction, BindableEvent, BindableFunction = { Sent = {} }, {}, {}, {}
+local RemoteEvent, RemoteFunction, BindableEvent, BindableFunction = { Sent = {} }, { OnServerInvoke = {} }, {}, {}
 
 function RemoteEvent.Sent.get(state: State): { any }
 	state.sent = state.sent or {}
@@ -43,11 +44,18 @@ function RemoteEvent.FireAllClients(state: State, ...: any)
 end
 
 function RemoteEvent.FireServer(state: State, player: any, ...: any)
+	state.isUsed = true
 	tree.fire(state, "OnServerEvent", player, transfer.overNetwork(state.world, ...))
+end
+
+function RemoteFunction.OnServerInvoke.set(state: State, callback: any)
+	instances.store(state, "OnServerInvoke", callback)
+	tree.noteHandler(state, "OnServerInvoke", callback)
 end
 
 function RemoteFunction.InvokeServer(state: State, player: any, ...: any): ...any
 	local answer = callbackOf(state, "OnServerInvoke")
+	state.isUsed = true
 	return transfer.overNetwork(state.world, answer(player, transfer.overNetwork(state.world, ...)))
 end
 

@@ -1,0 +1,49 @@
+import type { ActionErrors, Entrance, PlayedGame, Refusal } from "./playedGame.js";
+
+/** Something that happened in several games, as it was in the one with the lowest `seed`. */
+type Earliest<T> = T & { readonly seed: number };
+
+/** Aggregates what the games of a search have reached, independently of the order in which they finish. */
+export class SearchCoverage {
+	private readonly byKey = new Map<string, Entrance>();
+	private readonly byName = new Map<string, Earliest<Refusal>>();
+	private readonly hasChanged = new Map<string, boolean>();
+	public readonly actionErrors = new Map<string, Earliest<ActionErrors>>();
+	/** The seeds of the games in which each rule began to hold although no data was stored. */
+	public readonly healedRules = new Map<string, Array<number>>();
+
+	public add({ seed, coverage, figures }: PlayedGame): void {
+		for (const entrance of coverage?.entrances ?? []) {
+			const known = this.byKey.get(entrance.key) ?? entrance;
+			const path = known.path < entrance.path ? known.path : entrance.path;
+			this.byKey.set(entrance.key, { ...entrance, path, isUsed: known.isUsed || entrance.isUsed });
+		}
+		for (const refusal of coverage?.refusals ?? []) {
+			if (seed < (this.byName.get(refusal.name)?.seed ?? Infinity))
+				this.byName.set(refusal.name, { ...refusal, seed });
+		}
+		for (const { remote, hasChanged } of figures?.effects ?? [])
+			this.hasChanged.set(remote, hasChanged || this.hasChanged.get(remote) === true);
+		for (const { name, errors } of figures?.actions ?? []) {
+			if (errors === undefined) continue;
+			const known = this.actionErrors.get(name);
+			const earliest = known !== undefined && known.seed < seed ? known : { ...errors, seed };
+			this.actionErrors.set(name, { ...earliest, count: errors.count + (known?.count ?? 0) });
+		}
+		for (const rule of figures?.healedRules ?? [])
+			this.healedRules.set(rule, [...(this.healedRules.get(rule) ?? []), seed]);
+	}
+
+	public entrances(kind: Entrance["kind"]): Array<Entrance> {
+		return [...this.byKey.values()].filter((entrance) => entrance.kind === kind);
+	}
+
+	public refusals(): Array<Refusal> {
+		return [...this.byName.values()];
+	}
+
+	/** The remotes that actions have called, and that never changed the caller's data. */
+	public unchangingRemotes(): Array<string> {
+		return [...this.hasChanged].flatMap(([remote, hasChanged]) => (hasChanged ? [] : [remote]));
+	}
+}
