@@ -1,5 +1,7 @@
-/** Replaces text that occurs once in the scripts of `test/economy`. */
+/** Replaces text that occurs once in the scripts of a game. */
 export type Edit = readonly [correct: string, faulty: string];
+/** Mistakes by kind and name. Each is the list of edits that plants it. */
+export type Bugs = Readonly<Record<string, Readonly<Record<string, ReadonlyArray<Edit>>>>>;
 
 const OWNS_PASS = "game.MarketplaceService:UserOwnsGamePassAsync(1, 1)";
 const AWARD_BADGE = "game.BadgeService:AwardBadgeAsync(1, 1)";
@@ -14,8 +16,8 @@ const TWO_EDITS: Edit = [
 const PAYS_SEPARATELY: Edit = ["data.tips += tip", "data.tips += tip end) profile:edit(function(data)"];
 const BEFORE_TRADE = "local result = Baton.trade";
 
-/** Well-known mistakes, by kind and name. Each is the list of edits that plants it. */
-export const BUGS: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<Edit>>>>> = {
+/** Well-known mistakes in the shop and trades of `test/economy`. */
+export const BUGS: Bugs = {
 	"A yield": {
 		"a group check between a claim's check and its payment": [
 			[

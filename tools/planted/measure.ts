@@ -2,9 +2,12 @@ import { join } from "node:path";
 import { StepFailure } from "../lib/failure.ts";
 import { runKitSources, writeGame } from "../lib/kitGames.ts";
 import { fromRoot } from "../lib/root.ts";
-import { BUGS, type Edit } from "./bugs.ts";
+import { BUGS, type Bugs, type Edit } from "./bugs.ts";
+import { FARM_BUGS } from "./farmBugs.ts";
 import { plant } from "./plant.ts";
 
+/** The bugs of each game, by its folder in `test`. */
+export const PLANTED: Readonly<Record<string, Bugs>> = { economy: BUGS, farm: FARM_BUGS };
 export const GAMES_PER_BUG = 40;
 export const CORRECT_GAMES = 200;
 /** Each game stays in a folder below this one, so that its seeds can be replayed. */
@@ -13,6 +16,8 @@ export const FOLDER = fromRoot("build", "planted");
 const WITHOUT_OPTIONS = ["slowCalls", "exploiters"].map((option): Edit => [`${option} = true,`, ""]);
 
 export interface Measurement {
+	/** A key of `PLANTED`. */
+	readonly game: string;
 	/** The path of `Baton.rbxm`. */
 	readonly model: string;
 	readonly firstSeed: number;
@@ -21,19 +26,25 @@ export interface Measurement {
 	readonly print: (text: string) => void;
 }
 
-function search(name: string, edits: ReadonlyArray<Edit>, games: number, { model, firstSeed, isPlain }: Measurement) {
+function search(name: string, edits: ReadonlyArray<Edit>, games: number, measurement: Measurement) {
+	const { game, model, firstSeed, isPlain } = measurement;
 	const service = { $path: "src", Baton: { $path: model } };
-	const game = writeGame(join(FOLDER, name.replaceAll(/\W+/g, "-")), {
+	const folder = writeGame(join(FOLDER, game, name.replaceAll(/\W+/g, "-")), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: service },
-		...plant(isPlain ? [...edits, ...WITHOUT_OPTIONS] : edits),
+		...plant(isPlain ? [...edits, ...WITHOUT_OPTIONS] : edits, game),
 	});
-	return runKitSources("chaos", game, "--first", String(firstSeed), "--games", String(games), "--whole");
+	return runKitSources("chaos", folder, "--first", String(firstSeed), "--games", String(games), "--whole");
+}
+
+/** Returns true if the game has a bug whose name contains `filter`. */
+export function hasBug(game: string, filter: string): boolean {
+	return Object.values(PLANTED[game]!).some((bugs) => Object.keys(bugs).some((name) => name.includes(filter)));
 }
 
 /** Searches for each bug whose name contains `filter`, prints the results, and returns the share that was found. */
 export async function findBugs(filter: string, measurement: Measurement): Promise<number> {
 	let [planted, found] = [0, 0];
-	for (const [kind, bugs] of Object.entries(BUGS)) {
+	for (const [kind, bugs] of Object.entries(PLANTED[measurement.game]!)) {
 		for (const [name, edits] of Object.entries(bugs).filter(([each]) => each.includes(filter))) {
 			const { code, output } = await search(name, edits, GAMES_PER_BUG, measurement);
 			// A script error does not count, because a mistyped edit would cause one too.
@@ -46,7 +57,6 @@ export async function findBugs(filter: string, measurement: Measurement): Promis
 			measurement.print(`${kind}: ${name}: ${rule === undefined ? "MISSED" : `seed ${seed} breaks "${rule}"`}`);
 		}
 	}
-	if (planted === 0) throw new StepFailure(`No bug's name contains "${filter}". See tools/planted/bugs.ts.`);
 	measurement.print(`\nFound ${found} of ${planted} bugs, in at most ${GAMES_PER_BUG} games each.`);
 	return found / planted;
 }

@@ -1,14 +1,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { BUGS } from "../../../tools/planted/bugs.ts";
+import { PLANTED } from "../../../tools/planted/measure.ts";
 import { plant } from "../../../tools/planted/plant.ts";
 
 void test("every planted bug changes the game, but neither its actions nor its rules", () => {
-	const correct = plant([]);
-	for (const [name, edits] of Object.values(BUGS).flatMap((bugs) => Object.entries(bugs))) {
-		const faulty = plant(edits);
-		assert.notDeepEqual(faulty, correct, name);
-		for (const path of ["src/actions.luau", "src/chaos.luau"]) assert.equal(faulty[path], correct[path], name);
+	for (const [game, kinds] of Object.entries(PLANTED)) {
+		const correct = plant([], game);
+		for (const [name, edits] of Object.values(kinds).flatMap((bugs) => Object.entries(bugs))) {
+			const faulty = plant(edits, game);
+			assert.notDeepEqual(faulty, correct, name);
+			for (const path of ["src/actions.luau", "src/chaos.luau"]) assert.equal(faulty[path], correct[path], name);
+		}
 	}
 });
 
