@@ -12,7 +12,7 @@ import {
 	textOfProgram,
 	WINDOW_PAGE,
 } from "../../../tools/docs/blocks.ts";
-import { DATA, MODULES } from "./modules.ts";
+import { DATA, FARM, MODULES } from "./modules.ts";
 import { NAMES } from "./names.ts";
 
 /** Where the blocks are compiled, so that the relative imports of those about specs find the repository's files. */
@@ -66,6 +66,7 @@ export async function checkDocCode(): Promise<void> {
 		writeFileSync(join(folder, ...PLACE, "names.d.ts"), NAMES);
 		writeFileSync(join(folder, ...PLACE, "modules.d.ts"), MODULES);
 		writeFileSync(join(folder, ...PLACE, "data.ts"), DATA);
+		writeFileSync(join(folder, ...PLACE, "farm.ts"), FARM);
 		const standalone = singleBlocks("ts").filter(([block]) => block!.page !== WINDOW_PAGE);
 		const programs = [...standalone, ...growingPrograms("ts")];
 		programs.forEach((program, index) => {

@@ -27,3 +27,16 @@ import { DataDriver } from "@rbxts/baton";
 
 export declare const playerData: DataDriver<{ readonly coins: number; readonly pets: ReadonlyArray<string> }>;
 `;
+
+/** The reader's own module `farm`, which the farm of docs/chaos.md imports. */
+export const FARM = `
+import { DataDriver } from "@rbxts/baton";
+
+interface FarmData {
+	coins: number;
+	ledger: Array<{ name: string; coins: number; at: number }>;
+}
+export declare const playerData: DataDriver<FarmData>;
+export declare const settings: { hasLedger: boolean; growSeconds: number; daySeconds: number };
+export declare function book(data: FarmData, name: string, coins: number): void;
+`;

@@ -3,12 +3,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { copyFolder } from "../../../../kit/host/copyFolder.js";
-import { blocksIn } from "../../../../tools/docs/blocks.ts";
 import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { fromRoot } from "../../../../tools/lib/root.ts";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel } from "../builds.ts";
+import { PETS_CHAOS } from "./chaosSamples.ts";
 
 test("the action of docs/chaos.md that sells the offered pet finds a check before the trade", async () => {
 	await makeTestPlace();
@@ -18,7 +18,7 @@ test("the action of docs/chaos.md that sells the offered pet finds a check befor
 	copyFolder(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"));
 	writeGame(game, {
 		"default.project.json": { $className: "DataModel", ServerScriptService: service },
-		"src/chaos.luau": blocksIn("docs/chaos.md", "luau").find(({ code }) => code.includes('"Sell"'))!.code,
+		...PETS_CHAOS,
 		[script]: readFileSync(join(game, script), "utf8")
 			.replace("not theirs", "$& or not table.find(mine.data.pets, window.pet)")
 			.replace("table.find(from.pets, window.pet)", "$& or #from.pets + 1"),

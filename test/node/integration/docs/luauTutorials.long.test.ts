@@ -9,6 +9,7 @@ import { fromRoot } from "../../../../tools/lib/root.ts";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel } from "../builds.ts";
+import { PETS_CHAOS } from "./chaosSamples.ts";
 
 /** What docs/chaos.md describes in words: the driver's module, and the remote that calls `give`. */
 const DATA = `local playerData = require(script.Parent.Baton).DataDriver.new({ name = "PlayerData", defaults = { coins = 100 } })
@@ -162,7 +163,7 @@ test("the action of docs/chaos.md finds a dupe in a faulty trade window", async 
 	const page = "docs/chaos.md";
 	const script = "src/Window.server.luau";
 	copyFolder(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"));
-	writeGame(game, { "src/chaos.luau": luauOf(page)[3]! });
+	writeGame(game, PETS_CHAOS);
 	const search = ["chaos", projectOf(game), "--games", "5"];
 	await expectKit(page, search, 0, /Trades that Baton committed +[1-9][^]*Transfers and trades in the data +[1-9]/);
 	writeGame(game, { [script]: readFileSync(join(game, script), "utf8").replace(TAKES_PET, "") });

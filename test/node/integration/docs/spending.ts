@@ -177,12 +177,14 @@ const COPIES_DATA = /fromLapis\(|shareWith|txPatch|shown = atom/;
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
 
+/** tradeWindow.long.test.ts plays the blocks of its page, and chaosFarm.long.test.ts the farm's module "chaos". */
+const hasOwnTest = (page: string, code: string): boolean => page === WINDOW_PAGE || code.includes("entriesOf");
+
 /** The examples with their code in one language. Throws if a block changes data and is not listed here. */
 export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {
 	const growing = growingPrograms(language).at(-1)!;
 	const blocks = [...growing, ...singleBlocks(language).flat()].filter(
-		// tradeWindow.long.test.ts plays the blocks of that page.
-		({ page, code }) => page !== WINDOW_PAGE && (CHANGES_DATA.test(code) || COPIES_DATA.test(code)),
+		({ page, code }) => !hasOwnTest(page, code) && (CHANGES_DATA.test(code) || COPIES_DATA.test(code)),
 	);
 	const at = ({ page, has }: Place): Array<CodeBlock> =>
 		blocks.filter((block) => block.page === page && has.test(block.code));
