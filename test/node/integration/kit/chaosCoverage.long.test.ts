@@ -141,6 +141,15 @@ test("trigger explains a target that it cannot use", async () => {
 	}
 });
 
+test("a change that only a forged call makes counts too", async () => {
+	const { output } = await searchGame(
+		`on("Pay", function(player, amount) if amount ~= 5 then Data[player].coins += 1 end end) on("Look", print)`,
+		`actions = { pay = function(ann) ann:fire("Pay", 5) ann:fire("Look") end },
+		exploiters = true, dataOf = function(player) return Data[player] end`,
+	);
+	assert.match(output, /never changed their caller's data.*\n {4}Look\n/);
+});
+
 test("dataOf reveals the remotes that change nothing, despite passive income and yields", async () => {
 	const run = await searchGame(
 		`local function pay(player) Data[player].coins += 1 end
