@@ -27,8 +27,8 @@ export class RemoteEffects implements ThreadObserver {
 	/** For each thread that is being resumed, the call that was running before it. */
 	private readonly outerCalls = new Array<Call | false>();
 	private running: Call | false = false;
-	/** The data of the running call's player when it last began to run. */
-	private before?: History;
+	/** Compares with the data that the running call's player had when it last began to run. */
+	private differs?: (later: object) => boolean;
 
 	/** `dataOf` must neither throw nor yield. */
 	public constructor(private readonly dataOf: (seat: Seat) => object | undefined) {}
@@ -65,15 +65,23 @@ export class RemoteEffects implements ThreadObserver {
 	}
 
 	private switchTo(call: Call | false): void {
-		const { running, before } = this;
+		const { running, differs } = this;
 		if (call === running) return;
-		const after = running && before ? this.dataOf(running.seat) : undefined;
-		// `note` throws for data with a cycle, which `DataWatch` reports.
-		pcall(() => {
-			if (running && after && !before!.note(after, 0).isEmpty()) this.hasChanged.set(running.remote, true);
-		});
-		[this.running, this.before] = [call, undefined];
-		const data = call && !this.hasChanged.get(call.remote) ? this.dataOf(call.seat) : undefined;
-		if (data) pcall(() => (this.before = new History(data)));
+		const after = running && differs ? this.dataOf(running.seat) : undefined;
+		if (running && after && differs!(after)) this.hasChanged.set(running.remote, true);
+		const before = call && !this.hasChanged.get(call.remote) ? this.dataOf(call.seat) : undefined;
+		[this.running, this.differs] = [call, before && comparerOf(before)];
 	}
+}
+
+/** Returns a function that tells whether later data differs from `data`. `DataWatch` reports data with a cycle. */
+function comparerOf(data: object): (later: object) => boolean {
+	// A driver's data never changes in place, so it needs no copy until it has been replaced.
+	const isFrozen = table.isfrozen(data);
+	const [, copy] = pcall(() => (isFrozen ? undefined : new History(data)));
+	return (later) => {
+		if (isFrozen && later === data) return false;
+		const [isOk, changes] = pcall(() => (copy instanceof History ? copy : new History(data)).note(later, 0));
+		return isOk && !changes.isEmpty();
+	};
 }

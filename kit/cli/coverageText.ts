@@ -19,7 +19,7 @@ function plain(text: string): string {
 
 /** Formats names as sorted and wrapped lines, which begin with `indent`. */
 function listLines(names: ReadonlyArray<string>, indent: string, isWhole: boolean): Array<string> {
-	const sorted = names.map(plain).sort(new Intl.Collator("en", { numeric: true }).compare);
+	const sorted = [...new Set(names.map(plain))].sort(new Intl.Collator("en", { numeric: true }).compare);
 	let length = 0;
 	const shown = sorted.filter((name, index) => (length += name.length + 2) <= LIST_LENGTH || index === 0 || isWhole);
 	if (shown.length < sorted.length) shown.push(`and ${sorted.length - shown.length} more, which --whole lists`);

@@ -27,6 +27,8 @@ local CLASSES: { [string]: { string } } = {
 	touch = { "BasePart", "Humanoid" },
 }
 
+local GUID = "%x+%-%x%x%x%x%-%x%x%x%x%-%x%x%x%x%-%x+"
+
 -- Nil outside a search, which then records nothing.
 local handlers: { Handler }? = nil
 local refusals: { [string]: string } = {}
@@ -61,13 +63,21 @@ local function namesOf(state: State): { string }
 	local names, seen = {}, {}
 	while state and state.className ~= "DataModel" and not seen[state] do
 		seen[state] = true
-		table.insert(names, 1, state.name)
+		-- Flamework gives the remotes of all namespaces one parent, and has the namespace only in an attribute.
+		local id = state.attributes and state.attributes.id
+		local hasNamespace = type(id) == "string" and string.sub(id, -#state.name - 1) == `/{state.name}`
+		table.insert(names, 1, if hasNamespace then id else state.name)
 		state = state.parent or state.formerParent
 	end
 	return names
 end
 
--- Flamework gives the remotes of different namespaces one name and one parent.
+-- Returns true if `ending` is the end of an instance's path, as the report of a search prints it.
+function coverage.hasPathEnding(state: State, ending: string): boolean
+	return string.sub(`/{table.concat(namesOf(state), "/")}`, -#ending - 1) == `/{ending}`
+end
+
+-- Tells apart remotes that have one name and one parent.
 local function rankAmongNamesakes(state: State): number
 	local rank = 1
 	for _, sibling in if state.parent then state.parent.children else {} do
@@ -82,13 +92,11 @@ end
 local function entranceOf(state: State, kind: string, line: string): Entrance?
 	local names = namesOf(state)
 	local path = table.concat(names, "/")
-	if kind == "remote" and string.find(path, "^ReplicatedStorage/Baton_[^/]*$") then
+	if kind == "remote" and #names == 2 and string.find(path, "^ReplicatedStorage/Baton_") then
 		return nil
 	end
-	-- Coins, plots and tools come in copies, which count as one if they share their names and their handler.
-	local key = if kind == "remote" and names[1] == "ReplicatedStorage" then `{path} {rankAmongNamesakes(state)}`
-		elseif kind == "touch" then `{state.name} {line}`
-		else `{names[#names - 1] or ""}/{state.name} {line}`
+	-- Coins and the like come in copies, which count as one if they share their handler, and their path but for GUIDs.
+	local key = `{(string.gsub(path, GUID, ""))} {if kind == "remote" then rankAmongNamesakes(state) else line}`
 	return { kind = kind, key = key, path = path, isUsed = state.isUsed == true }
 end
 

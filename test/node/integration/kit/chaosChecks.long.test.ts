@@ -99,6 +99,23 @@ test("actions wait for a remote that a script makes late", async () => {
 	assert.doesNotMatch(output, /ended with \d|Not reached/);
 });
 
+test("an action that catches or expects a missing remote does not wait for it", async () => {
+	const { code, output } = await searchGame(
+		"",
+		`expectedErrors = { '"Expected"' }, actions = {
+			caught = function(ann)
+				local before = time()
+				ann:check(not pcall(ann.fire, ann, "Caught") and time() == before, "no wait in a pcall")
+			end,
+			expected = function(ann)
+				local thread = task.spawn(ann.invoke, ann, "Expected")
+				ann:check(coroutine.status(thread) == "dead", "no wait for an expected error")
+			end,
+		}`,
+	);
+	assert.equal(code, 0, output);
+});
+
 test("a misspelt remote still fails", async () => {
 	const { output } = await searchGame('on("Buy", print)', 'actions = { buy = function(ann) ann:fire("Bye") end }');
 	assert.match(output, /Broken: no script.*\n.*the game has no RemoteEvent "Bye"/);

@@ -14,7 +14,7 @@ test("a search names the handlers that it never set off, and the calls that were
 		`${WORLD}
 		on("Buy", function() pcall(function() workspace:Raycast() end) pcall(require, 123) end)
 		on("AddCash", handler())
-		on("Baton_PlayerData", handler())
+		on("Baton_UI/Purses", handler())
 		make("RemoteEvent", "OnlyToClients")
 		make("RemoteFunction", "Ask", make("Folder", "Shop")).OnServerInvoke = handler()
 		make("RemoteFunction", "Ask", make("Folder", "Bank")).OnServerInvoke = handler()
@@ -24,7 +24,7 @@ test("a search names the handlers that it never set off, and the calls that were
 		game.Players.PlayerAdded:Connect(function(player)
 			local prompt = Instance.new("ProximityPrompt")
 			prompt.Triggered:Connect(handler())
-			local plot = make("Model", player.Name, workspace)
+			local plot = make("Model", game.HttpService:GenerateGUID(false), workspace)
 			prompt.Parent = part("Till", plot)
 			task.wait(1)
 			plot:Destroy()
@@ -55,6 +55,31 @@ test("a search names the handlers that it never set off, and the calls that were
 		lastLineOf(run),
 		/every rule was kept; left out: 2 remotes, 1 prompt, 1 click detector, 1 part, 2 refused calls$/,
 	);
+});
+
+test("two stands with one handler count separately", async () => {
+	const { output } = await searchGame(
+		`${WORLD} for _, egg in { "CheapEgg", "GoldEgg" } do
+			make("ProximityPrompt", "Prompt", part("Stand", make("Model", egg, workspace))).Triggered:Connect(handler())
+		end`,
+		'actions = { hatch = function(ann) ann:trigger("Workspace/CheapEgg/Stand/Prompt") end }',
+	);
+	assert.match(output, /1 of 2 prompts with a handler:\n +GoldEgg\/Stand\/Prompt\n/);
+});
+
+test("actions can use the names that the report prints, also for Flamework's namespaces", async () => {
+	const main = `${WORLD} local functions = make("Folder", "Functions")
+		for _, name in { "pets", "items" } do
+			on("Up", handler(), make("Folder", name))
+			on("sell", handler(), functions)
+			table.remove(functions:GetChildren()):SetAttribute("id", name .. "/sell")
+			make("ProximityPrompt", "Prompt", part(name)).Triggered:Connect(handler())
+		end`;
+	const { output } = await searchGame(
+		main,
+		'actions = { use = function(ann) ann:fire("pets/Up") ann:fire("pets/sell") ann:trigger("pets/Prompt") end }',
+	);
+	assert.match(output, /2 of 4 remotes.*\n +items\/sell, items\/Up\n.*1 of 2 prompts.*\n +items\/Prompt\n/);
 });
 
 test("a hundred remotes take a few lines, unless the report is whole", async () => {
