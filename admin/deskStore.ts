@@ -26,6 +26,7 @@ import {
 	StoreClock,
 	StoredRecord,
 	TIMES,
+	withoutWipedKeys,
 } from "../src/internal";
 import { Guard, PatientStore } from "./patientStore";
 import { Publisher } from "./publisher";
@@ -91,7 +92,8 @@ export class DeskStore {
 	) {
 		const { store, scope, key, backend, publish } = options;
 		const clock = new StoreClock(platform.clock);
-		this.raw = new PatientStore(store, platform, backend({ platform, store, scope }), clock, scope);
+		const records = withoutWipedKeys(backend({ platform, store, scope }));
+		this.raw = new PatientStore(store, platform, records, clock, scope);
 		this.store = new PatientStore(store, platform, this.translated(false), clock, scope);
 		this.markerStore = new PatientStore(MARKER_STORE, platform, backend({ platform, store: MARKER_STORE }), clock);
 		this.markers = new MarkerStore(this.markerStore);

@@ -40,6 +40,7 @@ export { MARKER_STORE, MarkerStore } from "./recovery/markerStore";
 export { readShape, readThrough } from "./recovery/reading";
 export { isPointer, Recovery } from "./recovery/recovery";
 export { erase, EraseContext, listJournals, slotsOf } from "./repair/erase";
+export { withoutWipedKeys } from "./backend/wipedKeys";
 export { listVersions } from "./repair/history";
 export { purchaseIdsOf, withTagsOf } from "./repair/metaTags";
 export { restore, Restored, standInFor, withDataOf } from "./repair/restore";

@@ -5,6 +5,8 @@ import { SCOPE_BYTES } from "../backend/limits";
 import { memoryBackend } from "../backend/memory";
 import { Store, StoreClock } from "../backend/store";
 import { studioFallback } from "../backend/studioFallback";
+import { withoutWipedKeys } from "../backend/wipedKeys";
+import { formatOf } from "../importers/importLegacy";
 import { Platform } from "../platform/platform";
 import { MARKER_STORE, MarkerStore } from "../recovery/markerStore";
 import { perPlatform } from "../util/perPlatform";
@@ -37,8 +39,10 @@ export function storePlace<T extends object>(settings: DriverSettings<T>, platfo
 	const { studio, scope, name, backend: kind } = settings;
 	const separate = isStudio && studio === "separate";
 	const context: BackendContext = { platform, store: name, scope: separate ? studioScope(scope) : scope };
+	const readsProfiles =
+		settings.shareWith !== undefined || formatOf(settings.importLegacy)?.library === "ProfileStore";
 	return {
-		store: storeFor(kind, studio, context),
+		store: storeFor(kind, studio, context, readsProfiles),
 		markers: markersFor(settings.markers, studio, platform),
 		takesAnyLock: separate && kind === "DataStore",
 	};
@@ -50,10 +54,11 @@ export function storeBeside<T extends object>(settings: DriverSettings<T>, own: 
 	return storeFor(settings.isLocal === true ? "Memory" : settings.markers, settings.studio, context);
 }
 
-function storeFor(kind: Kind, studio: StudioMode, context: BackendContext): Store {
+function storeFor(kind: Kind, studio: StudioMode, context: BackendContext, readsProfiles = false): Store {
 	const { platform, store, scope } = context;
 	const clock = kind === "DataStore" ? dataStoreClock(platform) : new StoreClock(platform.clock);
-	return new Store(store, platform, backendFor(kind, studio, context), clock, scope);
+	const backend = backendFor(kind, studio, context);
+	return new Store(store, platform, readsProfiles ? withoutWipedKeys(backend) : backend, clock, scope);
 }
 
 function backendFor(kind: Kind, studio: StudioMode, context: BackendContext): Backend {

@@ -1,4 +1,4 @@
-import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store } from "./core";
+import { cachedKeysOf, Carried, KeyInfo, RawRecord, recordOf, Store, WIPED } from "./core";
 import { Library } from "./library";
 import { KeyValueStore, MockEntry, MockStore } from "./mockStore";
 
@@ -49,7 +49,7 @@ export class RawStore {
 	/** Reads a key without the cache, or returns undefined if it is empty. Yields. Throws if the request fails. */
 	public read(key: string): RecordWithInfo | undefined {
 		const [value, info] = this.request(key, (store) => store.GetAsync(key, this.library.platform.uncachedRead));
-		return info !== undefined ? { record: recordOf(value), info } : undefined;
+		return info !== undefined && value !== WIPED ? { record: recordOf(value), info } : undefined;
 	}
 
 	/** Removes a key. Yields. Throws if the request fails. */

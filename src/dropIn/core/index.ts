@@ -62,6 +62,7 @@ export {
 export { deferWithFallback } from "../../util/threads/defer";
 export { deferRestartable, runRestartable } from "../../util/threads/restartable";
 export { MAX_TIMEOUTS, runSteps, scriptTimeoutsOf, unwrapResult, withCleanup } from "../../util/threads/scriptTimeouts";
+export { WIPED } from "../../backend/wipedKeys";
 export { gameCallsOf } from "../../util/threads/gameCalls";
 export { gameLine, noteCallSite } from "../../util/gameLine";
 export { CallResult, valueOf } from "../../util/noYield";
