@@ -16,6 +16,8 @@ const RESERVE = { base: 4, each: 2, max: 50 };
 const LEAD = 2;
 /** The reads that lookups leave for joins, saves and sales: `base`, plus `each` per player. */
 const FLOOR = { base: 10, each: 2 };
+/** Support calls leave `spare` list requests for the game and for sweeps, and wait at most `seconds` for theirs. */
+const LISTS = { spare: 2, seconds: 300 };
 
 /** The budget method of DataStoreService. {@link Platform} omits it, because a custom platform may lack it. */
 interface BudgetService {
@@ -39,6 +41,10 @@ export class RequestBudget {
 	private isCounted = false;
 	/** The highest read budget seen so far. A game may lower its limit, so `FLOOR` is capped at half of this. */
 	private maxReads = 0;
+	/** Like `isCounted`, for list requests. */
+	private areListsCounted = false;
+	/** The list requests that running erasures may still make. */
+	private claimedLists = 0;
 
 	/** For each driver, the keys that it has yet to release. */
 	public readonly holders: Set<KeyHolder> = new Set();
@@ -47,6 +53,8 @@ export class RequestBudget {
 	private readonly messages: BulkLine;
 
 	public constructor(private readonly platform: Platform) {
+		// Look at the list budget before the game can use it up.
+		this.listsLeft();
 		this.firstCounts = new BulkLine(platform, () => !this.isShortForLookups(LEAD));
 		this.messages = new BulkLine(
 			platform,
@@ -117,6 +125,32 @@ export class RequestBudget {
 		return this.waitWhile(() => this.isShortForLookups() || this.isNeededToClose(), isCancelled);
 	}
 
+	/** Yields until the budget covers `count` list requests. Returns false if a shutdown or the time limit comes first. */
+	public awaitLists(count: number): boolean {
+		const isShort = (): boolean => this.listsLeft() < count + this.claimedLists + LISTS.spare;
+		return this.waitWhile(isShort, () => gameCallsOf(this.platform).shutdown !== undefined, LISTS.seconds);
+	}
+
+	/**
+	 * Runs `call` after {@link awaitLists}, and keeps `count` list requests for it. Yields. Returns undefined without
+	 * running it if it has waited in vain, and saves need the other budgets: many such calls can give up at once.
+	 */
+	public withLists<R extends defined>(count: number, call: () => R): R | undefined {
+		const wasClosing = gameCallsOf(this.platform).shutdown !== undefined;
+		if (!this.awaitLists(count) && !wasClosing && !this.allowsExtraSave()) return undefined;
+		this.claimedLists += count;
+		const [isOk, result] = pcall(call);
+		this.claimedLists -= count;
+		return isOk ? result : error(result, 0);
+	}
+
+	/** Returns how many list requests the server may send now, or infinity if that is unknown. */
+	private listsLeft(): number {
+		const left = this.reportedOf("StandardList");
+		this.areListsCounted ||= left !== undefined && left > 0;
+		return left !== undefined && this.areListsCounted ? left : math.huge;
+	}
+
 	/** Returns true if a closing server needs the remaining budget for its final writes (rule 7.4). */
 	private isNeededToClose(): boolean {
 		const reserved = gameCallsOf(this.platform).reservedRequests();
@@ -138,8 +172,12 @@ export class RequestBudget {
 		return math.min(floor + spare, this.maxReads / 2);
 	}
 
-	private waitWhile(isShort: () => boolean, isCancelled?: () => boolean): boolean {
-		const deadline = this.platform.clock() + SHUTDOWN.commits;
+	private waitWhile(
+		isShort: () => boolean,
+		isCancelled?: () => boolean,
+		seconds: number = SHUTDOWN.commits,
+	): boolean {
+		const deadline = this.platform.clock() + seconds;
 		while (isShort()) {
 			if (this.platform.clock() >= deadline || isCancelled?.() === true) return false;
 			this.platform.task.wait(POLL_SECONDS);
@@ -159,7 +197,7 @@ export class RequestBudget {
 		return reads !== undefined && writes !== undefined ? math.min(reads, writes) : undefined;
 	}
 
-	private reportedOf(kind: "StandardRead" | "StandardWrite"): number | undefined {
+	private reportedOf(kind: "StandardRead" | "StandardWrite" | "StandardList"): number | undefined {
 		const service = this.platform.dataStores as unknown as BudgetService;
 		const [isOk, left] = pcall(() => service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType[kind]));
 		return isOk ? left : undefined;

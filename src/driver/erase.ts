@@ -3,12 +3,13 @@ import { runOutside } from "../editing/runOutside";
 import { internalsOf } from "../handoff/handoff";
 import { formatOf } from "../importers/importLegacy";
 import { UserLike } from "../platform/user";
-import { erase, EraseContext } from "../repair/erase";
+import { erase, EraseContext, Erased } from "../repair/erase";
 import { ok, Result } from "../result";
 import { logWarning } from "../util/diagnostics/warnings";
 import { retried } from "../util/threads/operation";
 import { inOwnThread } from "../util/threads/ownThread";
 import { DriverParts } from "./driverParts";
+import { StudioWarnings } from "./studioWarnings";
 
 /** The values to enter on the Creator Hub so that Roblox deletes a user's data automatically. */
 export interface ErasureTemplate {
@@ -20,11 +21,13 @@ export interface ErasureTemplate {
 
 /** As `driver.erase`. Yields. */
 export function eraseUser<T extends object>(
-	{ context, keys, messages, onSaved }: DriverParts<T>,
+	parts: DriverParts<T>,
 	who: number | string | UserLike,
+	studio: StudioWarnings,
 ): Result<undefined> {
 	if (!typeIs(who, "number") && !typeIs(who, "string"))
 		error(`Baton: driver.erase takes a user id or a key, not ${typeOf(who)}`, 3);
+	const { context, keys, messages, onSaved } = parts;
 	const { store, retry, gate } = context;
 	const { platform, name } = store;
 	// An id from a chat command is a string. Taken for a key, it would erase nothing and report success.
@@ -50,7 +53,17 @@ export function eraseUser<T extends object>(
 			if (record !== undefined) messages.messenger.tellHolder(key, record);
 		},
 	};
-	const erased = runOutside(platform, "driver.erase", () => inOwnThread(platform, () => erase(erasure, who)));
+	const run = (): Result<Erased> => {
+		const named = keys.of(who);
+		if (!named.success) return named;
+		studio.expectLiveData(parts, "driver.erase", named.value);
+		if (store.budget === undefined) return erase(erasure, who);
+		// One list finds the journals, and another a user's save slots. Wait for both before the first removal, or the
+		// player could rejoin meanwhile, and lose a new slot.
+		const lists = typeIs(who, "number") ? 2 : 1;
+		return store.budget.withLists(lists, () => erase(erasure, who)) ?? store.throttled(named.value);
+	};
+	const erased = runOutside(platform, "driver.erase", () => inOwnThread(platform, run));
 	if (!erased.success) return erased;
 	for (const key of erased.value.skipped) {
 		logWarning(

@@ -2,16 +2,44 @@ import { Platform } from "../platform/platform";
 import { isPlayer } from "../platform/user";
 import { warnOnce } from "../util/diagnostics/warnings";
 import { gameLine } from "../util/gameLine";
+import { DriverParts } from "./driverParts";
 
 /** Seconds after a driver's creation at which Studio warns if the game waits for its players but has not attached it. */
 const ATTACH_SECONDS = 20;
 
-/** Warns in Studio of mistakes with a driver that otherwise look as if a profile were still loading. Nothing yields. */
+/** Warns in Studio of mistakes with a driver that would otherwise go unnoticed. Nothing yields. */
 export class StudioWarnings {
+	/** The user ids of players who have left the play test. */
+	private readonly leavers = new Set<number>();
+
 	public constructor(
 		private readonly platform: Platform,
 		private readonly store: string,
-	) {}
+	) {
+		if (platform.isStudio) platform.players.PlayerRemoving.Connect(({ UserId }) => this.leavers.add(UserId));
+	}
+
+	/** Warns once if the call `method` reaches only Studio's copy of `key`, unless that is a tester's. */
+	public expectLiveData<T extends object>(
+		{ settings, keys, context }: DriverParts<T>,
+		method: string,
+		key: string,
+	): void {
+		const { platform, store } = this;
+		const { studio, backend } = settings;
+		const hasLiveData = studio === "memory" ? backend !== "Memory" : context.store.traits.isShared;
+		if (!platform.isStudio || studio === "live" || !hasLiveData) return;
+		const testers = [...this.leavers, ...platform.players.GetPlayers().map(({ UserId }) => UserId)];
+		const userId = keys.userOf(key);
+		// A save slot or a plot has its owner's id in its key.
+		const isInKey = (id: number): boolean => key.match(`%f[%d%-]${id < 0 ? "%" : ""}${id}%f[%D]`)[0] !== undefined;
+		if (userId !== undefined ? userId <= 0 || testers.includes(userId) : testers.some(isInKey)) return;
+		const place = studio === "memory" ? "Studio's mock store" : `Studio's scope "${context.store.scope}"`;
+		const text =
+			`Baton: ${method} of "${key}" in store "${store}" reaches only ${place}, so the live data is unchanged. ` +
+			'To change it, use the admin CLI or a live server, or set the driver option studio to "live"';
+		warnOnce(platform, "studio_data_only", text, { store, key }, `${method} in Studio`);
+	}
 
 	/** Warns if `isForgotten` returns true once the game has had time to call `attach`. */
 	public expectAttach(isForgotten: () => boolean): void {

@@ -10,6 +10,12 @@ const STUDIO = {
 	 */
 	studio_in_memory: "info",
 	/**
+	 * `erase` or `restoreAt` named somebody who is not in the play test. It reached only Studio's own data, so the live
+	 * record is unchanged, even if the call succeeded.
+	 * @fix Use the [admin CLI](admin-cli.md) or a live server, or set the driver option `studio` to `"live"`.
+	 */
+	studio_data_only: "warning",
+	/**
 	 * A driver has `onReady` listeners, observers, `leaderstats` or `replicate`, but was not attached within 20 s, so it
 	 * loads no players. Only Studio warns of this.
 	 * @fix Call `attach` after connecting the listeners. Profiles from `load` are not observed or replicated, so for one
@@ -57,9 +63,10 @@ const STUDIO = {
 const GAME_CODE = {
 	/**
 	 * Edits took over 0.6 s within 30 s, or in Studio one edit took over 1 ms. An edit copies all data. It also fires
-	 * if ten or more nested calls of one function take over a frame, or 1 ms in Studio. The kit's clock never causes it.
+	 * if ten or more nested calls or reads of `profile.data` in one function take over a frame, or 1 ms in Studio.
+	 * The kit's clock never causes it.
 	 * @fix Use [`increment` or `set`](editing.md#one-field), or give the edit a [path](edits-in-depth.md#large-data). If it has
-	 * one, the tables along it are large or your function is slow. For nested calls,
+	 * one, the tables along it are large or your function is slow. For nested calls and reads,
 	 * [call each helper once](edits-in-depth.md#helpers-in-a-loop).
 	 */
 	slow_edit: "warning",
@@ -71,7 +78,7 @@ const GAME_CODE = {
 	 */
 	edit_rejected: "warning",
 	/**
-	 * Code read `profile.data` while a draft had changes that it [does not show](edits-in-depth.md#without-strict). A check
+	 * Code read `profile.data` while a draft had changes that it [does not show](upgrading.md#without-strict). A check
 	 * such as `canAfford` then sees coins that are already spent.
 	 * @fix Set [`allOrNothing`](edits-in-depth.md#all-or-nothing) or `strict`, read the draft instead, or make the changes with
 	 * `increment`, `set` or a nested `edit`.
@@ -91,7 +98,7 @@ const GAME_CODE = {
 	 */
 	lost_write: "warning",
 	/**
-	 * A function failed, but its edits of other profiles [were kept](edits-in-depth.md#without-strict), or a call that it
+	 * A function failed, but its edits of other profiles [were kept](upgrading.md#without-strict), or a call that it
 	 * had spawned went through.
 	 * @fix Set [`allOrNothing`](edits-in-depth.md#all-or-nothing) or `strict`, or change the other profiles after the function
 	 * has succeeded.
@@ -435,7 +442,8 @@ const COMMITS = {
 	commit_abandoned: "warning",
 	/**
 	 * A purchase was not granted. Roblox [asks again](purchases.md#how-it-works) at the player's next join or purchase.
-	 * @fix If the product's function is missing, throws or yields, fix it. Ignore this if it declined on purpose.
+	 * @fix If the product's function is missing, throws or yields, fix it. Ignore this if the buyer has left, or the
+	 * function declined on purpose.
 	 */
 	purchase_deferred: "warning",
 } as const;
