@@ -68,6 +68,9 @@ export interface Profile<T extends object> {
 	 * Later writes to the draft have no effect. For large data, pass a `path`: only the top table and the tables along
 	 * the path are then copied and writable. Does not yield. Throws and fails like {@link update}.
 	 *
+	 * The result is a success even if `change` returns early or returns false without writing. To know whether it has
+	 * paid for something, set a flag inside it.
+	 *
 	 * While `edit`, `editing` or `ctx.edit` has a draft of this profile open, nested calls of `edit`, `update`,
 	 * `increment` and `set` change that draft, and are saved or rolled back with it. `data` shows the draft as of the
 	 * last such call, or with the driver option `strict`, as it is now.

@@ -19,15 +19,21 @@ const CURE =
 const NESTED_CURE =
 	"Each nested increment, set, edit or update walks the whole draft. " +
 	"In a loop, write to the draft, add up the amounts, and call each helper once afterwards";
+const READS_CURE =
+	"Each read of profile.data inside that function walks the whole draft. " +
+	"Read the draft instead, or call a helper that reads profile.data once, before the loop";
 
-/** The run of a function that has a draft, with the cost of its nested calls. */
+/** The run of a function that has a draft, with the cost of its nested calls and of its reads of `profile.data`. */
 interface TimedRun extends FunctionRun {
 	nested?: { calls: number; seconds: number; endedAt: number; isReported?: true };
+	dataReads?: TimedRun["nested"];
 }
 
 /** Returns the advice for an edit that took `seconds` in all. Pure. */
-function cureFor(nested: TimedRun["nested"], seconds: number): string {
-	return nested !== undefined && nested.calls > 1 && nested.seconds > seconds / 2 ? NESTED_CURE : CURE;
+function cureFor(run: TimedRun | undefined, seconds: number): string {
+	const isCause = (cost: TimedRun["nested"]): boolean =>
+		cost !== undefined && cost.calls > 1 && cost.seconds > seconds / 2;
+	return isCause(run?.dataReads) ? READS_CURE : isCause(run?.nested) ? NESTED_CURE : CURE;
 }
 
 /**
@@ -45,12 +51,12 @@ export class EditTime {
 	public constructor(private readonly platform: Platform) {}
 
 	/**
-	 * Adds a nested call on the draft of `run`, which began at `began` on the platform's clock. It warns at once, since
+	 * Adds a nested call or a read of the draft of `run`, which began at `began` on the platform's clock. It warns at once, since
 	 * the function may go on until a script timeout.
 	 */
-	public noteNested(run: TimedRun, began: number): void {
+	public noteNested(run: TimedRun, began: number, kind: "nested" | "dataReads" = "nested"): void {
 		const { platform } = this;
-		const nested = (run.nested ??= { calls: 0, seconds: 0, endedAt: began });
+		const nested = (run[kind] ??= { calls: 0, seconds: 0, endedAt: began });
 		const now = platform.clock();
 		nested.calls += 1;
 		// The calls inside a nested `edit` have already added their time.
@@ -60,25 +66,26 @@ export class EditTime {
 		if (nested.isReported || nested.calls < MANY_CALLS || nested.seconds <= limit) return;
 		nested.isReported = true;
 		const line = gameLine(run.by);
+		const [what, cure] = kind === "nested" ? ["nested calls", NESTED_CURE] : ["reads of profile.data", READS_CURE];
 		const text =
-			`Baton: the function at ${line} is slow: its first ${nested.calls} nested calls, such as the one ` +
-			`at ${gameLine()}, took ${"%.1f".format(nested.seconds * 1000)} ms. ${NESTED_CURE}`;
-		warnOnce(platform, "slow_edit", text, {}, `nested calls at ${line}`);
+			`Baton: the function at ${line} is slow: its first ${nested.calls} ${what}, such as the one ` +
+			`at ${gameLine()}, took ${"%.1f".format(nested.seconds * 1000)} ms. ${cure}`;
+		warnOnce(platform, "slow_edit", text, {}, `${what} at ${line}`);
 	}
 
 	/** Adds an edit whose function `change` ran from `began` until `ended`, on the platform's clock. */
 	public note(change: Callback, hasPath: boolean, began: number, ended: number): void {
 		const { platform, byLine } = this;
 		const seconds = ended - began;
-		const nested = running.run ? (running.run as TimedRun).nested : undefined;
+		const run = (running.run || undefined) as TimedRun | undefined;
 		// This edit has its own warning.
-		if (nested?.isReported) return;
+		if (run?.nested?.isReported || run?.dataReads?.isReported) return;
 		if (platform.isStudio && !hasPath && seconds > SLOW_SECONDS) {
 			warnOnce(
 				platform,
 				"slow_edit",
 				`Baton: the edit at ${gameLine(change)} took ${"%.1f".format(seconds * 1000)} ms. ` +
-					cureFor(nested, seconds),
+					cureFor(run, seconds),
 				{},
 				"slow edit",
 			);
@@ -93,7 +100,7 @@ export class EditTime {
 		// time that triggers the warning.
 		if (this.total < (MAX_SHARE * WINDOW_SECONDS) / 2) return;
 		const line = gameLine(change);
-		byLine.set(line, { seconds: (byLine.get(line)?.seconds ?? 0) + seconds, cure: cureFor(nested, seconds) });
+		byLine.set(line, { seconds: (byLine.get(line)?.seconds ?? 0) + seconds, cure: cureFor(run, seconds) });
 		if (this.hasWarned || this.total <= MAX_SHARE * WINDOW_SECONDS) return;
 		this.hasWarned = true;
 		const [worst, { cure }] = [...byLine].reduce((max, each) => (each[1].seconds > max[1].seconds ? each : max));

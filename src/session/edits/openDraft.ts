@@ -169,12 +169,14 @@ export class OpenDraft implements Closable {
 			return this.shown();
 		}
 		if (staged !== undefined) return staged() ?? host.shown.data;
+		const began = host.platform.clock();
 		this.lastRead ??= this.snapshot || host.shown.data;
 		const data = this.folded();
 		if (!sameData(this.lastRead, data)) {
 			const previewed = this.preview(data);
 			this.setSnapshot(this.snapshot, previewed.success ? previewed.value : data);
 		}
+		editTimeOf(host.platform).noteNested(this.run, began, "dataReads");
 		return this.lastRead;
 	}
 
