@@ -19,7 +19,8 @@ function addHealth(app: FastifyInstance, records: Records): void {
 		}
 		done();
 	});
-	app.get("/health", async () => {
+	// Many uptime monitors send HEAD.
+	app.get("/health", { exposeHeadRoute: true }, async () => {
 		if (last === undefined || performance.now() > last.until) {
 			const mine = { probe: records.check(failedBytes), until: Infinity };
 			last = mine;

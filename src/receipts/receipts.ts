@@ -1,5 +1,6 @@
 import { DeepReadonly } from "../data/deepReadonly";
 import { DataDriver, partsOf } from "../driver/dataDriver";
+import { isInServer } from "../driver/isInServer";
 import { BatonError, withPrefix } from "../errors";
 import { ID_BYTES, receiptId } from "../record/transactionIds";
 import { err, Result } from "../result";
@@ -174,7 +175,12 @@ function process<T extends object>(
 	const given: ReceiptHandler<T> =
 		handler ?? (() => error(`receipts has no function for ${product}; add one to its table`, 0));
 	const change = (data: DeepReadonly<T>): T => runProduct(given, loaded.value, data, receipt) as T;
-	return grant(profile, id, `the function of ${product}`, attributeTo(given, change), () => onStored(buyer, receipt));
+	const what = `the function of ${product}`;
+	const granted = grant(profile, id, what, attributeTo(given, change), () => onStored(buyer, receipt));
+	if (granted.success || granted.error.type !== "released" || loaded.value.active) return granted;
+	// The usual advice for a released profile is about the game's own edits.
+	const cause = isInServer(buyer) ? "the buyer's profile was released" : "the buyer has left";
+	return err(new BatonError("released", `Baton: ${cause}. Nothing needs fixing`, granted.error));
 }
 
 /** The profile of the user's newest Player instance. Yields until it is loaded. */

@@ -39,7 +39,9 @@ export function optionProblems<O extends object>(what: string, options: O, rules
 		if (problem !== undefined) problems.push(`Baton: ${what}: option "${name}" ${problem}`);
 		if (byName.has(name)) continue;
 		const known = [...byName].map(([each]) => each).sort();
-		problems.push(`Baton: ${what} has no option "${name}"; check its spelling: it has ${known.join(", ")}`);
+		// ProfileStore and Lyra use that name for the defaults.
+		const hint = name === "template" && byName.has("defaults") ? 'use "defaults"' : "check its spelling";
+		problems.push(`Baton: ${what} has no option "${name}"; ${hint}: it has ${known.join(", ")}`);
 	}
 	return problems;
 }

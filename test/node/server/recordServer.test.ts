@@ -117,7 +117,9 @@ test("requests without the token, without a condition, too large or too many are
 	const root = `http://127.0.0.1:${(server.server.address() as AddressInfo).port}`;
 	const url = `${root}/records/s/g/k`;
 	const statusOf = async (...request: Parameters<typeof send>) => (await send(...request)).status;
-	assert.equal(await statusOf("GET", `${root}/health`, { authorization: "" }), 200);
+	for (const method of ["GET", "HEAD"])
+		assert.equal(await statusOf(method, `${root}/health`, { authorization: "" }), 200);
+	assert.equal(await statusOf("HEAD", url, { authorization: "" }), 401);
 	for (const authorization of ["", TOKEN, `Bearer ${TOKEN}x`, "Bearer "]) {
 		assert.equal(await statusOf("GET", url, { authorization }), 401);
 	}
