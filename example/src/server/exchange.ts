@@ -28,8 +28,13 @@ function canTrade(data: Draft<PlayerData>, gives: Offer, gets: Offer): boolean {
 	return data.coins >= gives.coins && (gain <= 0 || data.items.size() + gain <= CAPACITY);
 }
 
-function addHistory({ history }: Draft<PlayerData>, gave: Offer, got: Offer): void {
-	history.push({ at: os.time(), gave: describeOffer(gave), got: describeOffer(got) });
+function addHistory({ history }: Draft<PlayerData>, gave: Offer, { profile, offer }: Party): void {
+	history.push({
+		at: os.time(),
+		partner: profile.player?.UserId,
+		gave: describeOffer(gave),
+		got: describeOffer(offer),
+	});
 	if (history.size() > HISTORY_LENGTH) history.shift();
 }
 
@@ -42,8 +47,8 @@ export function exchange(first: Party, second: Party): Result<TransactionOutcome
 			// The data can have changed since the offers were made, so the checks belong inside the trade.
 			if (!canTrade(a, first.offer, second.offer) || !canTrade(b, second.offer, first.offer)) return false;
 			if (!give(a, b, first.offer) || !give(b, a, second.offer)) return false;
-			addHistory(a, first.offer, second.offer);
-			addHistory(b, second.offer, first.offer);
+			addHistory(a, first.offer, second);
+			addHistory(b, second.offer, first);
 		}),
 	);
 }

@@ -57,6 +57,7 @@ export = () => {
 		expectAnnToEndWith("a2 b0 b1");
 		expect(dataOf(bob).coins).to.equal(210);
 		expect(dataOf(bob).history[0].got).to.equal("bow, bow, 90 coins");
+		expect(dataOf(bob).history[0].partner).to.equal(ann.userId);
 	});
 
 	it("opens a window only for the invited player, and only in time", () => {

@@ -15,6 +15,8 @@ export interface Inventory {
 export interface PastTrade {
 	/** Unix seconds. */
 	readonly at: number;
+	/** The other player's user ID, for support. Entries from before this field lack it. */
+	readonly partner?: number;
 	readonly gave: string;
 	readonly got: string;
 }

@@ -34,7 +34,7 @@ export function runTest(player: Player, name: unknown): string {
 	if (!isTester(player)) return "That is for testers";
 	const test = TESTS.get(name);
 	if (test === undefined) return "There is no such test";
-	if (RunService.IsStudio() && test !== stall) return "Studio cannot teleport. Run this test in the published game.";
+	if (RunService.IsStudio() && test !== stall) return "Studio has no lock handoff. Run this test on a live server.";
 	if (faults.isCrashed) return CRASHED;
 	const profile = playerData.profileOf(player);
 	if (profile === undefined) return NOT_LOADED;

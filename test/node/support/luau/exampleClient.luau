@@ -221,7 +221,7 @@ scene("Studio", function()
 	player.expect("Session lock: held by this server")
 	for _, button in { HOP, HANDOFF, CRASH, INTERRUPT } do
 		player.press(button)
-		player.expect("Studio cannot teleport")
+		player.expect("Studio has no lock handoff")
 		expectPlaying(player)
 	end
 	player.press(STALL)
