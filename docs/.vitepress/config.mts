@@ -32,6 +32,7 @@ const MANUAL = [
 	{
 		text: "Many players",
 		items: [
+			{ text: "Which one to use", link: "/which-one-to-use" },
 			{ text: "A trade window", link: "/trade-window" },
 			{ text: "Messages", link: "/messages" },
 			{ text: "Transactions", link: "/transactions" },

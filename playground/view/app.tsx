@@ -4,6 +4,9 @@ import { useRecording } from "../playback/useRecording.ts";
 import { CaseList } from "./caseList.tsx";
 import { Show } from "./show.tsx";
 
+/** The manual's site has this page in the folder `try`. `npm run try` serves it alone. */
+const IS_ON_SITE = /\/try\/[^/]*$/.test(location.pathname);
+
 /** The whole page. */
 export function App() {
 	const [address, setAddress] = useState(() => readAddress(location.search));
@@ -20,6 +23,7 @@ export function App() {
 		<>
 			<header class="top">
 				<h1>Crash a server, and see what the player keeps</h1>
+				{IS_ON_SITE && <a href="../getting-started.html">Back to the manual</a>}
 			</header>
 			<main>
 				<CaseList address={address} onChange={change} />
@@ -48,6 +52,7 @@ export function App() {
 			</main>
 			<footer class="quiet">
 				This is not a recording. Your browser runs Baton itself, on emulated Roblox servers and DataStores.
+				{!IS_ON_SITE && " To read the manual, run npm run docs -- --serve."}
 			</footer>
 		</>
 	);

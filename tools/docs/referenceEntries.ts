@@ -222,7 +222,7 @@ editing(change: (data: Draft<T>, info: ReceiptInfo) => unknown, path?: EditPath)
 /** The page or section with an example of each main call. */
 export const EXAMPLES: Readonly<Record<string, string>> = {
 	allOrNothing: "getting-started.md",
-	strict: "edits-in-depth.md",
+	strict: "upgrading.md",
 	"driver.attach": "getting-started.md",
 	"driver.load": "recipes.md#save-slots",
 	"driver.lockless": "lockless.md",

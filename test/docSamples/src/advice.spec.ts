@@ -6,7 +6,9 @@ interface Samples {
 	readonly starterItem: { readonly playerData: DataDriver<{ cars: Map<string, string> }> };
 	readonly weeklyWins: { readonly playerData: DataDriver<{ weeklyWins: number }>; readonly winners: Leaderboard };
 	readonly sellAll: {
-		readonly sellAll: (seller: Profile<{ coins: number; pets: Array<{ price: number }> }>) => boolean;
+		readonly sellAll: (
+			seller: Profile<{ coins: number; rebirths: number; pets: Array<{ price: number }> }>,
+		) => boolean;
 	};
 	readonly finalEdit: {
 		readonly collectAtEnd: (owner: Profile<{ coins: number }>, plot: Profile<{ till: number }>) => void;
@@ -45,19 +47,19 @@ export = () => {
 			expect([ann, bob].map(({ userId }) => playerData.get(userId)!.data.cars.size()).join()).to.equal("0, 2");
 		});
 
-		it(`selling 2,000 pets pays for each once, or changes nothing if the coins do not fit (${language})`, () => {
+		it(`selling 2,000 pets pays for each once with the multiplier, or changes nothing if the coins do not fit (${language})`, () => {
 			const cloud = new Cloud();
 			cloud.expectWarning("edit_rejected");
 			const server = cloud.startServer({ scripts: false });
 			const { sellAll } = sample(server, "sellAll");
 			const library = libraryOn(server);
 			server.run(() => {
-				const defaults = { coins: 1, pets: new Array<{ price: number }>() };
+				const defaults = { coins: 1, rebirths: 2, pets: new Array<{ price: number }>() };
 				const check = (data: unknown) => (data as typeof defaults).coins <= 6000;
 				const driver = new library.DataDriver({ name: "Pets", defaults, check, allOrNothing: true });
 				const seller = driver.load(1).unwrap();
 				const sell = () => `${sellAll(seller)}: ${seller.data.coins} coins, ${seller.data.pets.size()} pets`;
-				seller.set("pets", table.create(2000, { price: 3 }));
+				seller.set("pets", table.create(2000, { price: 1 }));
 				expect(sell()).to.equal("false: 1 coins, 2000 pets");
 				seller.set("coins", 0);
 				for (const _ of $range(1, 2)) expect(sell()).to.equal("true: 6000 coins, 0 pets");

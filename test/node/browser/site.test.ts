@@ -21,6 +21,13 @@ const FIRST_RESULTS = {
 	"data not saving": "troubleshooting",
 	mock: "ship",
 	"daily reward": "recipes",
+	"offline player": "messages",
+	autosave: "sessions",
+	"global leaderboard": "leaderboards",
+	reconcile: "migrations",
+	template: "migrations",
+	nested: "editing",
+	schema: "values",
 };
 
 /** The entry that the search must list first for each name. */
@@ -122,6 +129,12 @@ test("a released anchor also redirects on a page that is already open", async ()
 	await page.goto(`${site.url}reference.html`, { waitUntil: "networkidle" });
 	await page.evaluate('location.hash = "profile-save"');
 	await page.waitForURL(`${site.url}reference/profile.html#profile-save`);
+});
+
+test("the playground links back to the manual", async () => {
+	await page.goto(`${site.url}try/index.html`);
+	await page.getByRole("link", { name: "Back to the manual" }).click();
+	assert.equal(await page.locator("h1").innerText(), "Getting started");
 });
 
 test("a pair of samples is shown as tabs", async () => {

@@ -178,9 +178,9 @@ void test("the index of the API lists what games use first", () => {
 	);
 });
 
-void test("the layout of Getting started is that of the example", () => {
+void test("the layout of Before you ship is that of the example", () => {
 	type Project = { globIgnorePaths: unknown; tree: { ServerStorage: unknown } };
-	const shown = JSON.parse(/```json([^]*?)```/.exec(read("docs/getting-started.md"))![1]!) as Project;
+	const shown = JSON.parse(/```json([^]*?)```/.exec(read("docs/ship.md"))![1]!) as Project;
 	const { globIgnorePaths, tree } = JSON.parse(read("example/default.project.json")) as Project;
 	assert.deepEqual(shown, { globIgnorePaths, tree: { ServerStorage: tree.ServerStorage } });
 });

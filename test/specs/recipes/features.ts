@@ -12,10 +12,10 @@ export class Features {
 	}
 
 	public isOn(feature: keyof typeof SHARES, userId: number): boolean {
-		return userId % 100 < (this.shared.data ?? SHARES)[feature];
+		return userId % 100 < (this.shared.data?.[feature] ?? 0);
 	}
 
-	/** Reads what is set now. Call it every minute on every server. */
+	/** Reads what is set now. Call it when a server starts, and then every minute. */
 	public refresh(): void {
 		this.shared.fetch();
 	}

@@ -106,6 +106,8 @@ export = () => {
 					return { server, all: server.run(() => new Features(driver)) };
 				});
 				const [here, there] = features;
+				same(there.all.isOn("trading", 99), false, "a feature before the first read");
+				there.server.run(() => there.all.refresh());
 				same(there.all.isOn("trading", 99), true, "a feature that is on");
 				same(there.all.isOn("newShop", 0), false, "one that is off");
 				here.server.run(() => here.all.set("newShop", 10));
