@@ -16,8 +16,11 @@ const RESERVE = { base: 4, each: 2, max: 50 };
 const LEAD = 2;
 /** The reads that lookups leave for joins, saves and sales: `base`, plus `each` per player. */
 const FLOOR = { base: 10, each: 2 };
-/** Support calls leave `spare` list requests for the game and for sweeps, and wait at most `seconds` for theirs. */
-const LISTS = { spare: 2, seconds: 300 };
+/**
+ * A support call waits at most `seconds` for `each` list requests, and leaves `spare` for the game and for sweeps. An
+ * erasure makes two. `listVersions` waits for as many, or it would take each new request before an erasure could start.
+ */
+const LISTS = { each: 2, spare: 2, seconds: 300 };
 
 /** The budget method of DataStoreService. {@link Platform} omits it, because a custom platform may lack it. */
 interface BudgetService {
@@ -125,23 +128,28 @@ export class RequestBudget {
 		return this.waitWhile(() => this.isShortForLookups() || this.isNeededToClose(), isCancelled);
 	}
 
-	/** Yields until the budget covers `count` list requests. Returns false if a shutdown or the time limit comes first. */
-	public awaitLists(count: number): boolean {
-		const isShort = (): boolean => this.listsLeft() < count + this.claimedLists + LISTS.spare;
-		return this.waitWhile(isShort, () => gameCallsOf(this.platform).shutdown !== undefined, LISTS.seconds);
+	/** Yields until the list budget covers a support call. Returns false if a shutdown or the time limit comes first. */
+	public awaitLists(): boolean {
+		const isShort = (): boolean => this.listsLeft() < LISTS.each + this.claimedLists + LISTS.spare;
+		return this.waitWhile(isShort, () => this.isClosing(), LISTS.seconds);
 	}
 
 	/**
-	 * Runs `call` after {@link awaitLists}, and keeps `count` list requests for it. Yields. Returns undefined without
-	 * running it if it has waited in vain, and saves need the other budgets: many such calls can give up at once.
+	 * Runs `call` after {@link awaitLists}, and keeps list requests for it. Yields. Returns undefined without running it
+	 * if a shutdown ends the wait, since the server would stop in the middle. It does the same if the time runs out while
+	 * saves need the other budgets, since many calls can give up at once.
 	 */
-	public withLists<R extends defined>(count: number, call: () => R): R | undefined {
-		const wasClosing = gameCallsOf(this.platform).shutdown !== undefined;
-		if (!this.awaitLists(count) && !wasClosing && !this.allowsExtraSave()) return undefined;
-		this.claimedLists += count;
+	public withLists<R extends defined>(call: () => R): R | undefined {
+		const mayRun = this.isClosing() || this.awaitLists() || (!this.isClosing() && this.allowsExtraSave());
+		if (!mayRun) return undefined;
+		this.claimedLists += LISTS.each;
 		const [isOk, result] = pcall(call);
-		this.claimedLists -= count;
+		this.claimedLists -= LISTS.each;
 		return isOk ? result : error(result, 0);
+	}
+
+	private isClosing(): boolean {
+		return gameCallsOf(this.platform).shutdown !== undefined;
 	}
 
 	/** Returns how many list requests the server may send now, or infinity if that is unknown. */

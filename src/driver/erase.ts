@@ -1,10 +1,11 @@
 import { DEFAULT_SCOPE } from "../backend/limits";
 import { runOutside } from "../editing/runOutside";
+import { BatonError } from "../errors";
 import { internalsOf } from "../handoff/handoff";
 import { formatOf } from "../importers/importLegacy";
 import { UserLike } from "../platform/user";
 import { erase, EraseContext, Erased } from "../repair/erase";
-import { ok, Result } from "../result";
+import { Err, err, ok, Result } from "../result";
 import { logWarning } from "../util/diagnostics/warnings";
 import { retried } from "../util/threads/operation";
 import { inOwnThread } from "../util/threads/ownThread";
@@ -17,6 +18,13 @@ export interface ErasureTemplate {
 	readonly dataStore: string;
 	readonly keyPattern: string;
 	readonly scope: string;
+}
+
+function notBegun(store: string, key: string): Err {
+	const message =
+		`Baton: "${key}" in store "${store}" was not erased, because this server has too little list budget, or is ` +
+		"shutting down. Nothing was removed. Call erase again later, or on another server.";
+	return err(new BatonError("roblox", message, { store, key, kind: "retryable", retryable: true }));
 }
 
 /** As `driver.erase`. Yields. */
@@ -60,8 +68,7 @@ export function eraseUser<T extends object>(
 		if (store.budget === undefined) return erase(erasure, who);
 		// One list finds the journals, and another a user's save slots. Wait for both before the first removal, or the
 		// player could rejoin meanwhile, and lose a new slot.
-		const lists = typeIs(who, "number") ? 2 : 1;
-		return store.budget.withLists(lists, () => erase(erasure, who)) ?? store.throttled(named.value);
+		return store.budget.withLists(() => erase(erasure, who)) ?? notBegun(name, named.value);
 	};
 	const erased = runOutside(platform, "driver.erase", () => inOwnThread(platform, run));
 	if (!erased.success) return erased;

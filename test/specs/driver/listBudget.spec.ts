@@ -1,7 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Result } from "../../../src/result";
-import { failureOf, same } from "../assertions";
+import { expectText, failureOf, same } from "../assertions";
 import { Game, KEY, recordOf, Started, STORE, USER } from "../game";
 
 const FIRST_USER = 1001;
@@ -93,6 +93,31 @@ export = () => {
 				];
 				awaitAll(lobby, calls);
 				for (const { begunAt, answeredAt } of calls) expect(answeredAt! - begunAt).to.be.near(320, 20);
+			});
+		});
+
+		it("a game that keeps listing versions does not hold up an erasure", () => {
+			withBacklog(5, (lobby, users) => {
+				lobby.server.spawn(() => {
+					while (lobby.server.task.wait(5) > 0) lobby.driver.listVersions(1);
+				});
+				lobby.world.wait(120);
+				for (const user of users) {
+					const began = lobby.world.now();
+					lobby.run(() => lobby.driver.erase(user)).unwrap();
+					assert(lobby.world.now() - began < 60, "the erasure is prompt");
+				}
+			});
+		});
+
+		it("an erasure removes nothing if a shutdown ends its wait, and says so", () => {
+			withBacklog(1, (lobby, [user], world) => {
+				useUpLists(lobby);
+				const erased = lobby.start(() => lobby.driver.erase(user));
+				world.wait(5);
+				lobby.server.shutdown();
+				expectText(failureOf(erased.answer!).message, "Nothing was removed");
+				assert(lobby.record(`Player_${user}`) !== undefined, "the record is kept");
 			});
 		});
 
