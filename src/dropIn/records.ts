@@ -27,7 +27,6 @@ import {
 	withoutSession,
 	withPrefix,
 	withUpdates,
-	WIPED,
 } from "./core";
 import { RecordWithInfo } from "./rawStore";
 import { StoreDriver } from "./storeDriver";
@@ -210,7 +209,7 @@ export class Records {
 		const live = this.driver.raw.live();
 		if (live === undefined) return undefined;
 		const [isOk, value, info] = pcall(() => live.GetVersionAsync(key, version));
-		if (isOk) return info !== undefined && value !== WIPED ? { record: recordOf(value), info } : undefined;
+		if (isOk) return info !== undefined ? { record: recordOf(value), info } : undefined;
 		logWarning(
 			this.driver.library.platform,
 			"request_failed",

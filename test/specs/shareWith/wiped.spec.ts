@@ -1,6 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { DriverOptions } from "../../../src/driver/options";
+import { create } from "../../../src/dropIn/profileStore";
 import { fromProfileStore } from "../../../src/importers/fromProfileStore";
 import { Office } from "../admin/office";
 import { same } from "../assertions";
@@ -40,6 +41,21 @@ export = () => {
 				});
 			});
 		}
+
+		it("does not end a query of its versions early", () => {
+			simulate({}, (world) => {
+				world.store(STORE).set(KEY, { Data: { coins: 500 }, MetaData: {}, GlobalUpdates: [0, []] });
+				world.wait(3600);
+				wipe(world);
+				const server = world.startServer();
+				server.run(() => {
+					const store = create(server.platform).New(STORE, { coins: 0 });
+					const query = store.VersionQuery(KEY, Enum.SortDirection.Descending);
+					same(query.NextAsync()?.Data.coins, 0, "the coins of the wiped version");
+					same(query.NextAsync()?.Data.coins, 500, "the coins before the wipe");
+				});
+			});
+		});
 
 		it("is empty for the admin tools", () => {
 			simulate({}, (world) => {
