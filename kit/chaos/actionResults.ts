@@ -1,4 +1,4 @@
-import { Violation } from "./finalChecks";
+import { Violation } from "./violation";
 
 /** The errors that have ended the runs of one action. */
 export interface ActionErrors {

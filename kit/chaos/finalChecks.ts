@@ -4,12 +4,7 @@ import { GameServer } from "./gameServers";
 import { Scene } from "./scene";
 import { openRequests } from "./requests";
 import { User } from "./users";
-
-/** Which rule is broken, and how. */
-export interface Violation {
-	readonly text: string;
-	readonly detail: string;
-}
+import { Violation } from "./violation";
 
 /** How long the players' last actions get to finish. */
 const FINISH_SECONDS = 5;

@@ -51,8 +51,8 @@ export class EditTime {
 	public constructor(private readonly platform: Platform) {}
 
 	/**
-	 * Adds a nested call or a read of the draft of `run`, which began at `began` on the platform's clock. It warns at once, since
-	 * the function may go on until a script timeout.
+	 * Adds a nested call or a read of the draft of `run`, which began at `began` on the platform's clock. It warns at
+	 * once, since the function may go on until a script timeout.
 	 */
 	public noteNested(run: TimedRun, began: number, kind: "nested" | "dataReads" = "nested"): void {
 		const { platform } = this;
@@ -77,7 +77,7 @@ export class EditTime {
 	public note(change: Callback, hasPath: boolean, began: number, ended: number): void {
 		const { platform, byLine } = this;
 		const seconds = ended - began;
-		const run = (running.run || undefined) as TimedRun | undefined;
+		const run: TimedRun | undefined = running.run || undefined;
 		// This edit has its own warning.
 		if (run?.nested?.isReported || run?.dataReads?.isReported) return;
 		if (platform.isStudio && !hasPath && seconds > SLOW_SECONDS) {
