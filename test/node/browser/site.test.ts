@@ -134,7 +134,7 @@ test("a released anchor also redirects on a page that is already open", async ()
 test("the playground links back to the manual", async () => {
 	await page.goto(`${site.url}try/index.html`);
 	await page.getByRole("link", { name: "Back to the manual" }).click();
-	assert.equal(await page.locator("h1").innerText(), "Getting started");
+	assert.match(await page.locator(".vp-doc h1").innerText(), /^Getting started/);
 });
 
 test("a pair of samples is shown as tabs", async () => {
