@@ -5,7 +5,7 @@ import { Profile } from "../../../src/session/profile";
 import { Generation, TAILS_NAME } from "../../../src/wal/generation";
 import { must, same } from "../assertions";
 import { SETTLE_SECONDS } from "../game";
-import { RECENT_RELEASES } from "./builds";
+import { ESCROW_RELEASES, RECENT_RELEASES } from "./builds";
 import { Build, Inventory, MixedGame, plus, sameData, withBuilds } from "./mixedGame";
 
 const USERS = [1, 2, 3, 4];
@@ -77,15 +77,7 @@ export = () => {
 		});
 	});
 
-	for (const release of [
-		"2e3cb52",
-		"7bb660d2",
-		"5aea8c09",
-		"eb18529c",
-		"8bfe55f8",
-		"6453bb3d",
-		"7a9aabe6",
-	] as const) {
+	for (const release of ESCROW_RELEASES) {
 		it(`version ${release} recovers scattered changes to array items from the current version's log`, () => {
 			withBuilds(["today", release], (fresh, old, world) => {
 				const [{ profile }] = USERS.map((user) => fresh.join(user));
