@@ -177,10 +177,14 @@ function process<T extends object>(
 	const change = (data: DeepReadonly<T>): T => runProduct(given, loaded.value, data, receipt) as T;
 	const what = `the function of ${product}`;
 	const granted = grant(profile, id, what, attributeTo(given, change), () => onStored(buyer, receipt));
-	if (granted.success || granted.error.type !== "released" || loaded.value.active) return granted;
-	// The usual advice for a released profile is about the game's own edits.
+	return loaded.value.active ? granted : explainRelease(granted, buyer);
+}
+
+/** Replaces the usual advice for a released profile, which is about the game's own edits. */
+function explainRelease<V>(result: Result<V>, buyer: Player): Result<V> {
+	if (result.success || result.error.type !== "released") return result;
 	const cause = isInServer(buyer) ? "the buyer's profile was released" : "the buyer has left";
-	return err(new BatonError("released", `Baton: ${cause}. Nothing needs fixing`, granted.error));
+	return err(new BatonError("released", `Baton: ${cause}. Nothing needs fixing`, result.error));
 }
 
 /** The profile of the user's newest Player instance. Yields until it is loaded. */
@@ -192,5 +196,5 @@ function profileOf<T extends object>(driver: DataDriver<T>, userId: number): Res
 		const message = `Baton: user ${userId} is not on this server`;
 		return err(new BatonError("player_left", message, { store: name }));
 	}
-	return driver.waitForProfile(player);
+	return explainRelease(driver.waitForProfile(player), player);
 }
