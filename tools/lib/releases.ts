@@ -20,6 +20,7 @@ export const RELEASES = [
 	"8bfe55f8",
 	"6453bb3d",
 	"7a9aabe6",
+	"d087f860",
 ] as const;
 export type Release = (typeof RELEASES)[number];
 
