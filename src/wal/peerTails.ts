@@ -141,7 +141,9 @@ export class PeerTails {
 		for (let tries = 0; tries < TRIES; tries++) {
 			const seen = this.readEntry(jobId);
 			if (seen === "failed") continue;
-			if (seen === "none" || change(seen) === seen || this.change(jobId, seen, change) !== undefined) return true;
+			if (seen === "none" || change(seen) === seen) return true;
+			// The log keeps its life when its last tail goes, since a sweep reports a loss if it has expired.
+			if (changePrimary(this.primaryLogs, jobId, seen.G, change, lifeOf(seen)) !== undefined) return true;
 		}
 		return false;
 	}

@@ -259,8 +259,9 @@ export class Sweep {
 			logWarning(
 				this.platform,
 				"log_missing",
-				`Baton: the changes that crashed server ${jobId} had not saved may be ` +
-					`lost: ${tails.gap}. Check whether its players lost anything`,
+				`Baton: if crashed server ${jobId} had unsaved changes, they may be lost: ${tails.gap}. It may have ` +
+					"had none, for example if it only shut down during a DataStore outage. Check whether its " +
+					"players lost anything",
 			);
 		// Try only once. A retry in the background could remove a spill log that its server has opened again.
 		const removed = peers.spills.within("the removal", jobId, "caller", () => peers.spills.backend.remove!(jobId));

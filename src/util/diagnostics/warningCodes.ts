@@ -313,8 +313,9 @@ const LOCKS = {
 	lock_taken: "info",
 	/**
 	 * A crashed server's write-ahead log is missing or unreadable, so its players may be back at [their last
-	 * saves](exceptions.md).
-	 * @fix Check whether those players lost anything.
+	 * saves](exceptions.md). The server may also have had no unsaved changes, for example if it only shut down during
+	 * a DataStore outage.
+	 * @fix Check whether those players lost anything before you compensate them.
 	 */
 	log_missing: "error",
 	/**
