@@ -12,12 +12,17 @@ const remoteName = (name: string): string => `Baton_${name}`;
 export const clientTasks = (): typeof task => task;
 export const clientPlayers = (): Players => Players;
 
-/** Makes the RemoteEvent of a replica; undefined if it exists already. Does not yield. */
+/**
+ * Makes the RemoteEvent of a replica, or adopts one that was saved with the place. Returns undefined if the name is in
+ * use. Does not yield.
+ */
 export function createRemote(name: string, isPublic: boolean): RemoteEvent | undefined {
-	if (ReplicatedStorage.FindFirstChild(remoteName(name)) !== undefined) return undefined;
-	const remote = new Instance("RemoteEvent");
+	const remote = ReplicatedStorage.FindFirstChild(remoteName(name)) ?? new Instance("RemoteEvent");
+	// A remote in use is not archivable, which also keeps it out of a saved place.
+	if (!remote.IsA("RemoteEvent") || !remote.Archivable) return undefined;
+	remote.Archivable = false;
 	remote.Name = remoteName(name);
-	if (isPublic) remote.SetAttribute(TO_EVERYBODY, true);
+	remote.SetAttribute(TO_EVERYBODY, isPublic || undefined);
 	remote.Parent = ReplicatedStorage;
 	return remote;
 }
