@@ -130,7 +130,7 @@ export class RequestBudget {
 
 	/** Yields until the list budget covers a support call. Returns false if a shutdown or the time limit comes first. */
 	public awaitLists(): boolean {
-		const isShort = (): boolean => this.listsLeft() < LISTS.each + this.claimedLists + LISTS.spare;
+		const isShort = (): boolean => this.isShortOfLists();
 		return this.waitWhile(isShort, () => this.isClosing(), LISTS.seconds);
 	}
 
@@ -140,6 +140,8 @@ export class RequestBudget {
 	 * saves need the other budgets, since many calls can give up at once.
 	 */
 	public withLists<R extends defined>(call: () => R): R | undefined {
+		// A call from shutdown code skips the wait. The game's `BindToClose` callback may run just before Baton's own.
+		if (!this.isClosing() && this.isShortOfLists()) this.platform.task.wait();
 		const mayRun = this.isClosing() || this.awaitLists() || (!this.isClosing() && this.allowsExtraSave());
 		if (!mayRun) return undefined;
 		this.claimedLists += LISTS.each;
@@ -150,6 +152,10 @@ export class RequestBudget {
 
 	private isClosing(): boolean {
 		return gameCallsOf(this.platform).shutdown !== undefined;
+	}
+
+	private isShortOfLists(): boolean {
+		return this.listsLeft() < LISTS.each + this.claimedLists + LISTS.spare;
 	}
 
 	/** Returns how many list requests the server may send now, or infinity if that is unknown. */

@@ -31,8 +31,8 @@ export class StudioWarnings {
 		if (!platform.isStudio || studio === "live" || !hasLiveData) return;
 		const testers = [...this.leavers, ...platform.players.GetPlayers().map(({ UserId }) => UserId)];
 		const userId = keys.userOf(key);
-		// A save slot or a plot has its owner's id in its key.
-		const isInKey = (id: number): boolean => key.match(`%f[%d%-]${id < 0 ? "%" : ""}${id}%f[%D]`)[0] !== undefined;
+		// A save slot or a plot has its owner's id in its key. A hyphen before the id may be a separator or a sign.
+		const isInKey = (id: number): boolean => `_${key}`.match(`%D${id < 0 ? "%" : ""}${id}%f[%D]`)[0] !== undefined;
 		if (userId !== undefined ? userId <= 0 || testers.includes(userId) : testers.some(isInKey)) return;
 		const place = studio === "memory" ? "Studio's mock store" : `Studio's scope "${context.store.scope}"`;
 		const text =
