@@ -14,6 +14,7 @@ import {
 	unstorable,
 } from "./core";
 import { ReportUnstorable } from "./report";
+import { isUnchanged, noteOn, Settled } from "./settled";
 
 declare const rawlen: (value: object) => number;
 
@@ -29,6 +30,8 @@ export interface NormalizeOptions {
 	 * elements may have moved.
 	 */
 	readonly lastOf?: (value: object) => object | undefined;
+	/** An unchanged table in `known` becomes its part of `last`, and is not reported again. New notes go to `found`. */
+	readonly settled?: { readonly known: ReadonlyMap<object, Settled>; readonly found: Map<object, Settled> };
 	/** Returns true for a string that is known to be valid UTF-8. */
 	readonly isValidText?: (text: string) => boolean;
 	/** Called for each value that is left out. */
@@ -40,6 +43,8 @@ export interface NormalizeOptions {
 interface Walk extends NormalizeOptions {
 	readonly path: Array<defined>;
 	readonly open: Set<object>;
+	/** The values lost so far. A table with one gets no note, since its copy depends on more than its contents. */
+	losses: number;
 }
 
 /**
@@ -48,7 +53,7 @@ interface Walk extends NormalizeOptions {
  * becomes false. Valid tables are reused, and none is modified. Does not yield.
  */
 export function normalize(value: object, last: unknown, options: NormalizeOptions): object {
-	return normalTable(value as Table, last, { ...options, path: [], open: new Set() });
+	return normalTable(value as Table, last, last, { ...options, path: [], open: new Set(), losses: 0 });
 }
 
 /**
@@ -68,14 +73,16 @@ function listed(keys: ReadonlyArray<defined>): string {
 	return names.join(", ") + (keys.size() > MAX_NAMED ? ` and ${keys.size() - MAX_NAMED} more` : "");
 }
 
-function tell(
-	{ root, path, report }: Walk,
-	problem: string,
-	effect?: Parameters<ReportUnstorable>[2],
-	keys?: Array<defined>,
-): undefined {
-	report(root + path.map((key) => pathSegment(key)).join(""), problem, effect, keys && listed(keys));
+const placeOf = ({ root, path }: Walk): string => root + path.map((key) => pathSegment(key)).join("");
+
+function tell(walk: Walk, problem: string, effect?: Parameters<ReportUnstorable>[2], keys?: Array<defined>): undefined {
+	walk.report(placeOf(walk), problem, effect, keys && listed(keys));
 	return undefined;
+}
+
+function lose(walk: Walk): void {
+	walk.losses += 1;
+	walk.onLoss?.();
 }
 
 function isValid(text: string, { isValidText }: Walk): boolean {
@@ -83,7 +90,7 @@ function isValid(text: string, { isValidText }: Walk): boolean {
 }
 
 /** Returns the storable form of one field or element, or undefined if there is none. */
-function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): unknown {
+function normalChild(key: defined, value: unknown, last: unknown, stored: unknown, walk: Walk): unknown {
 	const kind = typeOf(value);
 	if (kind === "number") return escapeNumber(value as number);
 	if (kind === "string" && isValid(value as string, walk)) return escapeText(value as string);
@@ -98,7 +105,7 @@ function normalChild(key: defined, value: unknown, last: unknown, walk: Walk): u
 	else if (open.has(value as Table)) tell(walk, "contains itself", "skipped");
 	// Stop two levels early, because meta tags are stored two tables deeper than they appear here.
 	else if (path.size() >= MAX_DEPTH - 2) tell(walk, tooDeep(), "skipped");
-	else result = normalTable(value as Table, last, walk);
+	else result = normalTable(value as Table, last, stored, walk);
 	path.pop();
 	return result;
 }
@@ -125,8 +132,10 @@ function plainCopy(value: Table): Table {
 	return copy;
 }
 
-function normalTable(value: Table, last: unknown, walk: Walk): Table {
+/** `last` is this table's previous snapshot. `atPath` is the snapshot's value at its path, and differs after a move. */
+function normalTable(value: Table, last: unknown, atPath: unknown, walk: Walk): Table {
 	const before = typeIs(last, "table") ? (last as Table) : undefined;
+	const parts = typeIs(atPath, "table") ? (atPath as Table) : undefined;
 	const length = rawlen(value);
 	let copy: Table | undefined;
 	if (getmetatable(value) !== undefined) {
@@ -134,7 +143,8 @@ function normalTable(value: Table, last: unknown, walk: Walk): Table {
 		copy = plainCopy(value);
 	}
 	walk.open.add(value);
-	const { trusted } = walk;
+	const { trusted, settled } = walk;
+	let place: string | undefined;
 	let elements = 0;
 	let numberKeys: Array<defined> | undefined;
 	let otherKeys: Array<defined> | undefined;
@@ -149,13 +159,27 @@ function normalTable(value: Table, last: unknown, walk: Walk): Table {
 		if (name === key && trusted?.has(child as object) === true) continue;
 		if (name !== key) (copy ??= plainCopy(value)).delete(key);
 		if (name === undefined) {
-			walk.onLoss?.();
+			lose(walk);
 			continue;
 		}
 		if (name !== key && typeIs(key, "number")) (numberKeys ??= []).push(key);
+		// If both 1 and "1" are keys, the order of iteration decides which value is lost.
+		if (name !== key && copy!.has(name)) walk.losses += 1;
+		const stored = parts?.get(name);
+		const note = settled?.known.get(child as object);
+		const isInPlace = note?.key === key && note.stored === stored && note.place === (place ??= placeOf(walk));
+		if (isInPlace && isUnchanged(child as Table, note)) {
+			(copy ??= plainCopy(value)).set(name, stored);
+			continue;
+		}
+		const { losses } = walk;
 		const was = length > 0 ? walk.lastOf?.(child as object) : before?.get(name);
-		const normal = trusted?.has(child as object) === true ? child : normalChild(key, child, was, walk);
-		if (normal === undefined) walk.onLoss?.();
+		const normal = trusted?.has(child as object) === true ? child : normalChild(key, child, was, stored, walk);
+		if (normal === undefined) lose(walk);
+		if (settled !== undefined && walk.losses === losses && typeIs(child, "table") && !rawequal(normal, child)) {
+			const found = noteOn(child as Table, normal, stored, (place ??= placeOf(walk)), key);
+			if (found !== undefined) settled.found.set(child, found);
+		}
 		const made = normal ?? (length > 0 ? false : was);
 		if (name !== key || !rawequal(made, child)) (copy ??= plainCopy(value)).set(name, made);
 	}

@@ -1,6 +1,7 @@
 import { draftOf, readsAsMarker, Sources, tryFold, unescapeOdd } from "../core";
 import { normalize } from "../normalize";
 import { ReportUnstorable, TOO_LARGE } from "../report";
+import { Settled } from "../settled";
 import { LastLook } from "./lastLook";
 import { SizeGuard } from "./sizeGuard";
 
@@ -26,6 +27,8 @@ export class Mirror {
 	public isStale = false;
 	/** The number of unstorable values that the last scan left out. */
 	public losses = 0;
+	/** Set this while `report` has no effect. */
+	public isPeeking = false;
 	private readonly sources: Sources = new WeakMap<object, object>();
 	/**
 	 * The earlier snapshot of each game table that `normalize` had to copy, which `sources` then no longer has. If such
@@ -37,6 +40,8 @@ export class Mirror {
 	 * their originals and new tables at first, instead of all of the data.
 	 */
 	private copies = new Set<object>();
+	/** The notes with which a scan's first attempt skips those originals that have not changed. */
+	private readonly settled = new WeakMap<object, Settled>();
 
 	public constructor(
 		private snapshot: object,
@@ -68,8 +73,13 @@ export class Mirror {
 		}
 		const data = live as object;
 		if (mayFit) {
-			if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources), look))
+			const found = new Map<object, Settled>();
+			if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources, found), look)) {
+				// Keep notes only if their warnings were given, and the fold has checked the trusted tables in them.
+				if (!this.isPeeking && look?.least === undefined)
+					for (const [value, note] of found) this.settled.set(value, note);
 				return this.snapshot;
+			}
 		}
 		const draft = this.normalized(data, undefined);
 		if (mayFit && this.take(draft, look)) return this.snapshot;
@@ -146,13 +156,14 @@ export class Mirror {
 		return this.sources.get(live) ?? this.lastGood.get(live);
 	}
 
-	private normalized(live: object, trusted: Sources | undefined): object {
+	private normalized(live: object, trusted: Sources | undefined, found?: Map<object, Settled>): object {
 		this.copies = new Set();
 		this.losses = 0;
 		return normalize(live, this.snapshot, {
 			root: "Data",
 			report: this.report,
 			trusted,
+			settled: found && { known: this.settled, found },
 			isValidText: this.limit?.guard.isValidText,
 			onLoss: () => (this.losses += 1),
 			lastOf: (value) => this.lastOf(value),

@@ -330,7 +330,9 @@ export class Scanner {
 					`${math.ceil(cost * 1000)} ms in ${frames} frames. A crash can split a transfer that only ` +
 					"changes a field inside an item of a large table, such as a stack's count. Use TradeAsync " +
 					"for those, or replace the item's table. Or store less, or allow longer frames with " +
-					'SetConstant("SCAN_FRAME_SECONDS", …)',
+					'SetConstant("SCAN_FRAME_SECONDS", …). Items with a metatable, math.huge, NaN or number keys ' +
+					"are slow to scan if they change or move often, or hold a buffer. So is any item with a value " +
+					"that cannot be stored",
 				{},
 				"slow scan",
 			);

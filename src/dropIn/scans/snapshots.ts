@@ -46,7 +46,6 @@ export class Snapshots {
 	/** The bytes that `fields` and `pending` leave for `Data`. Undefined after a change to them. */
 	private knownRoom?: number;
 	private isTooLarge = false;
-	private isPeeking = false;
 	/** True if the last staged snapshot was discarded, or the open escrow requests have changed since it was taken. */
 	private isOutdated = false;
 	/**
@@ -73,7 +72,7 @@ export class Snapshots {
 			this.data,
 			(snapshot, before) => core.accepts(snapshot, before),
 			(...args) => {
-				if (!this.isPeeking) report(...args);
+				if (!this.mirror.isPeeking) report(...args);
 			},
 			{ fits: (snapshot) => this.fits(snapshot), guard: this.dataGuard },
 		);
@@ -165,9 +164,9 @@ export class Snapshots {
 	 * a bad value.
 	 */
 	public peek(tables: Tables): object {
-		this.isPeeking = true;
+		this.mirror.isPeeking = true;
 		const data = this.mirror.scan(tables.data());
-		this.isPeeking = false;
+		this.mirror.isPeeking = false;
 		return data;
 	}
 

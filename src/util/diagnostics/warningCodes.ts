@@ -696,9 +696,12 @@ const DROP_IN = {
 	/**
 	 * This server's profiles are too large to [scan in one frame](internals/benchmarks.md#scans). The scan's
 	 * last frame reads them all again, but may skip the inside of items in the largest tables, from 32 entries on. A
-	 * crash can split a transfer that changes only a field of such an item, such as a stack's count.
-	 * @fix Use `TradeAsync` for such transfers, or replace the item's table instead of changing it. Or store less, or
-	 * allow longer frames with [`SCAN_FRAME_SECONDS`](from-profilestore.md#what-differs).
+	 * crash can split a transfer that changes only a field of such an item, such as a stack's count. Items with a
+	 * metatable, `math.huge`, NaN or number keys are slow to scan if they change or move often, or hold a buffer. So is
+	 * any item with a value that cannot be stored.
+	 * @fix Use `TradeAsync` for such transfers, or replace the item's table instead of changing it. Or keep such
+	 * values out of items, store less, or allow longer frames with
+	 * [`SCAN_FRAME_SECONDS`](from-profilestore.md#what-differs).
 	 */
 	slow_scan: "warning",
 	/**
