@@ -2,6 +2,7 @@ import type { Profile } from "../../src";
 import { simulate, withServer } from "../../kit/cloud/simulate";
 import { CpuClock } from "../cpu";
 import { Grown, Round, Timed } from "./figures";
+import { ODD_ITEMS, scanTimer } from "./oddItems";
 import { OPERATIONS } from "./operations";
 import { Build, Data, listOf, petsOf, petsWithBuffers, Trial, verify } from "./trial";
 
@@ -10,6 +11,7 @@ const GROWTH_ROUNDS = 5;
 const COPIES = 8;
 const ROUNDS_PER_COPY = 60;
 const PETS = 200;
+const SCAN_ROUNDS = 200;
 
 /** A call that adds one coin. */
 interface Call {
@@ -53,6 +55,18 @@ export function measureGrowth(build: Build, cpuClock: CpuClock, emit: (row: Grow
 		};
 		const sizes = [usualSize, 10 * usualSize] as const;
 		emit({ title, unit, sizes, rounds: alternate(GROWTH_ROUNDS, timerOf(sizes[0]), timerOf(sizes[1])) });
+	}
+}
+
+/** Times a drop-in's scan of plain pets, and of pets that each have an unusual value. */
+export function compareOddItems(build: Build, cpuClock: CpuClock, emit: (row: Timed) => void): void {
+	for (const { title, plain, odd } of ODD_ITEMS) {
+		simulate({ cpuClock, switches: { limits: false } }, (world) => {
+			const [base, other] = [plain, odd].map((make, index) =>
+				scanTimer(new Trial(world.startServer(), build, `Players${index}`), make),
+			);
+			emit({ title, rounds: alternate(SCAN_ROUNDS, base, other) });
+		});
 	}
 }
 

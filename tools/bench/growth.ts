@@ -10,11 +10,12 @@ import type { Measured } from "./limits.ts";
 /** At ten times the size, the time per unit stays the same for linear work, and grows tenfold for quadratic work. */
 const GROWTH_LIMIT = 4;
 const RELEASE_LIMIT = 1.05;
+const ODD_ITEM_LIMIT = 3;
 
 type GrowthEvent =
 	| { readonly type: "log"; readonly text: string }
 	| { readonly type: "grown"; readonly row: Grown }
-	| { readonly type: "compared"; readonly row: Timed };
+	| { readonly type: "compared" | "scanned"; readonly row: Timed };
 
 function median(values: Array<number>): number {
 	return values.sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
@@ -55,13 +56,27 @@ export function judgeComparison(rows: ReadonlyArray<Timed>): Measured {
 	};
 }
 
-/** Times the operations of `bench/growth` at two sizes, and its calls beside the last release. */
-export async function benchGrowth(): Promise<{ growth: Measured; comparison: Measured }> {
+export function judgeOddItems(rows: ReadonlyArray<Timed>): Measured {
+	return {
+		lines: [
+			["Each pet has", "µs per pet: plain / such", "Ratio"],
+			...rows.map((row) => [row.title, ...cellsOf(row)]),
+		],
+		figures: rows.map((row) => ({
+			name: `A scan of pets with ${row.title}, relative to plain ones`,
+			value: ratioOf(row),
+			limit: ODD_ITEM_LIMIT,
+		})),
+	};
+}
+
+/** Times the operations of `bench/growth` at two sizes, its calls beside the last release, and its unusual items. */
+export async function benchGrowth(): Promise<{ growth: Measured; comparison: Measured; oddItems: Measured }> {
 	const [missing] = await compileReleases([LAST_RELEASE]);
 	if (missing !== undefined) throw new StepFailure(`--growth needs the last release, and ${lackOf(missing)}`);
 	const places = [await makeTestPlace()];
 	const folder = fromRoot("tools", "host", "luau");
-	const [grown, compared]: [Array<Grown>, Array<Timed>] = [[], []];
+	const [grown, compared, scanned]: [Array<Grown>, Array<Timed>, Array<Timed>] = [[], [], []];
 	await step("measure growth", (progress) =>
 		runLuauProgram<GrowthEvent>(
 			{
@@ -77,10 +92,11 @@ export async function benchGrowth(): Promise<{ growth: Measured; comparison: Mea
 					if (event.type === "log") note(event.text);
 					if (event.type === "grown") grown.push(event.row);
 					if (event.type === "compared") compared.push(event.row);
+					if (event.type === "scanned") scanned.push(event.row);
 					if ("row" in event) progress(event.row.title);
 				},
 			},
 		),
 	);
-	return { growth: judgeGrowth(grown), comparison: judgeComparison(compared) };
+	return { growth: judgeGrowth(grown), comparison: judgeComparison(compared), oddItems: judgeOddItems(scanned) };
 }

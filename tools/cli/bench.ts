@@ -23,7 +23,7 @@ npm run bench -- --json    prints the figures as JSON, on the last line
 npm run bench -- --write   writes the tables into the docs; without it, a stale table that is the same on every computer fails
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; fails beyond its limits; takes --write
-npm run bench -- --growth  times operations at ten times their usual size, and edits beside the last release; takes --write
+npm run bench -- --growth  times operations at ten times their usual size, scans of unusual items, and edits beside the last release; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the progress lost
 ${WORKLOADS_USAGE}
@@ -113,8 +113,10 @@ async function main(): Promise<void> {
 	if (server === true)
 		return report(await step("measure the record server", benchRecordServer), "the requests a second", write);
 	if (given.growth === true) {
-		const { growth, comparison } = await benchGrowth();
+		const { growth, comparison, oddItems } = await benchGrowth();
 		report(growth, "the sizes of --growth", write);
+		print("");
+		report(oddItems, "the items of --growth", write);
 		print("");
 		return report(comparison, "the releases of --growth", write);
 	}
