@@ -89,7 +89,7 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
 	const shard = shardOf(desk, key);
 	if (!shard.success) return shard;
 	const effects = repeated ? {} : withSerials(desk, effectsOf(current, snapshot.record, shard.value));
-	const messages = repeated ? waitingIn(current) : waitingAfter(snapshot.record, found.value?.value);
+	const messages = repeated ? waitingIn(current) : waitingAfter(snapshot, found.value?.value);
 	return ok({ ...restorationOf(key, snapshot, current, repeated), ...effects, ...messages, now, metaTags, requests });
 }
 

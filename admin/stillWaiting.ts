@@ -1,4 +1,4 @@
-import { isKept, shapeOf, standInFor, StoredRecord, withDataOf } from "../src/internal";
+import { isKept, shapeOf, Snapshot, standInFor, StoredRecord, withDataOf } from "../src/internal";
 import { handlerMessagesOf, messageOf } from "./look";
 import { StillWaiting } from "./types";
 
@@ -9,9 +9,9 @@ export function waitingIn(record: StoredRecord): StillWaiting {
 }
 
 /** Predicts the messages that wait once `earlier` is restored over the value `stored`, for a preview. Pure. */
-export function waitingAfter(earlier: StoredRecord, stored: unknown): StillWaiting {
+export function waitingAfter(earlier: Snapshot, stored: unknown): StillWaiting {
 	const shape = shapeOf(stored);
-	if (shape.kind === "other") return waitingIn(earlier);
-	const current = shape.kind === "record" ? shape.record : standInFor(earlier, shape.placeholder);
+	if (shape.kind === "other") return waitingIn(earlier.record);
+	const current = shape.kind === "record" ? shape.record : standInFor(earlier.record, shape.placeholder);
 	return waitingIn(withDataOf(earlier, current, ""));
 }

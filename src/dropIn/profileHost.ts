@@ -1,14 +1,17 @@
 import {
 	Carried,
+	EarlierMessages,
 	gameLine,
 	GlobalUpdates,
 	OpenRequests,
 	removedDefaults,
 	requestsIn,
+	StoredRecord,
 	unescapeOdd,
 	updatesOf,
 	warnOnce,
 	withFields,
+	withoutIncluded,
 	withPostedSince,
 	withRequests,
 	withTemplate,
@@ -42,16 +45,21 @@ export abstract class ProfileHost {
 	 * includes their payments, so {@link overwrite} must write them back.
 	 */
 	private readonly requests?: OpenRequests;
+	/** For a view: which of a driver's messages its data includes, so that {@link overwrite} can remove them. */
+	private readonly seenMessages?: EarlierMessages;
 
 	public constructor(
 		public readonly context: StoreContext,
 		public readonly key: string,
-		{ record, readAt }: RecordWithInfo,
+		{ record, info, readAt }: RecordWithInfo,
 		public readonly session: ScannedSession | undefined,
 	) {
 		this.seen = { loads: record.MetaData?.SessionLoadCount, readAt };
 		this.seenUpdates = updatesOf(record);
-		this.requests = session === undefined ? requestsIn(record.Data) : undefined;
+		if (session !== undefined) return;
+		this.requests = requestsIn(record.Data);
+		const { Inbox, MessageIds } = record.Meta ?? {};
+		this.seenMessages = { Inbox, MessageIds, writtenAt: info.UpdatedTime / 1000 };
 	}
 
 	public abstract fields(): Carried;
@@ -113,7 +121,8 @@ export abstract class ProfileHost {
 		context.records.overwrite(key, this.seen, (record) => {
 			const stored = updatesOf(record);
 			const GlobalUpdates = updates !== undefined ? withPostedSince(updates, this.seenUpdates, stored) : stored;
-			return withFields({ ...withTemplate(record, Data, now), Data, GlobalUpdates }, fields);
+			const written = withFields({ ...withTemplate(record, Data, now), Data, GlobalUpdates }, fields);
+			return written.Meta !== undefined ? withoutIncluded(written as StoredRecord, this.seenMessages!) : written;
 		});
 	}
 }

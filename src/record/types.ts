@@ -82,6 +82,11 @@ export interface StoredMeta {
 	readonly Inbox?: ReadonlyArray<StoredMessage>;
 	/** The ids of the messages that were applied to `Data`, oldest first. */
 	readonly MessageIds?: ReadonlyArray<string>;
+	/**
+	 * For each message that a restore has put back into the inbox, by id: a time at which it had already arrived, in
+	 * Unix seconds on the store's clock (see `inbox/earlierData.ts`).
+	 */
+	readonly Returned?: Readonly<Record<string, number>>;
 	/** The name of the library whose fields the record also has, so that its servers do not overwrite the record. */
 	readonly KeepsOut?: string;
 	/**

@@ -17,11 +17,14 @@ export function purchaseIdsOf(record: object): ReadonlyArray<string> {
 	return typeIs(ids, "table") ? (ids as Array<defined>).filter((id): id is string => typeIs(id, "string")) : [];
 }
 
-/** Returns `current` with the meta tags of `earlier`, if both have them, but keeps the current purchase ids. Pure. */
+/** Returns `current` with the meta tags of `earlier`, if both have them, and the purchase ids of both. Pure. */
 export function withTagsOf(earlier: StoredRecord, current: StoredRecord): StoredRecord {
 	const [tags, now] = [tagsOf(earlier), tagsOf(current)];
 	if (tags === undefined || now === undefined) return current;
-	const MetaTags = { ...tags, ProfilePurchaseIds: now.ProfilePurchaseIds };
+	const ids = purchaseIdsOf(current);
+	// An overwrite may have rolled the ids back too.
+	const lacking = purchaseIdsOf(earlier).filter((id) => !ids.includes(id));
+	const MetaTags = { ...tags, ProfilePurchaseIds: lacking.isEmpty() ? now.ProfilePurchaseIds : [...lacking, ...ids] };
 	const tagged: StoredRecord & Tagged = { ...current, MetaData: { ...(current as Tagged).MetaData, MetaTags } };
 	return tagged;
 }

@@ -1,9 +1,11 @@
 import { Transform } from "../backend/backend";
 import { PossibleWrite } from "../backend/possibleWrite";
 import { AdmissionFacts, admissionOf, Obstacle, RecordRules, TakenLock } from "../record/admission";
-import { isKept, withInbox, withoutMessages } from "../record/inbox/inbox";
-import { isAmong } from "../record/inbox/messageIds";
+import { returnedAfter, withoutIncluded } from "../record/inbox/earlierData";
+import { isKept, withInbox } from "../record/inbox/inbox";
+import { isAmong, withIds } from "../record/inbox/messageIds";
 import { asTransform, shapeOf } from "../record/shape";
+import { withAllIds } from "../record/transactionIds";
 import { StoredMeta, StoredRecord } from "../record/types";
 import { AttemptFacts, AttemptResult } from "../recovery/request";
 import { ok, Result } from "../result";
@@ -46,23 +48,26 @@ type Decision =
 	| ({ readonly write?: undefined } & Obstacle);
 
 /**
- * Returns `current` with the data of `earlier`, keeping its ids and counters. The inbox gets the messages that were
+ * Returns `current` with the data of a snapshot, keeping its ids and counters. The inbox gets the messages that were
  * waiting then, followed by those waiting now. Incrementing `Turn` fences off all earlier sessions. Pure.
  */
-export function withDataOf(earlier: StoredRecord, current: StoredRecord, id: string): StoredRecord {
-	// Drop the waiting messages that the earlier data already includes.
-	const { Meta: now } = withoutMessages(current, earlier.Meta.MessageIds ?? []);
-	const { Inbox = [], MessageIds = [], RestoreIds = [], Turn } = now;
+export function withDataOf({ record: earlier, info }: Snapshot, current: StoredRecord, id: string): StoredRecord {
+	const { Meta: now } = withoutIncluded(current, { ...earlier.Meta, writtenAt: info.updatedTime });
+	const { Inbox = [], MessageIds = [], RestoreIds = [], TransactionIds = [], Turn } = now;
 	const waiting = Inbox.map(({ Id }) => Id);
 	const lacking = (earlier.Meta.Inbox ?? []).filter((each) => !isKept(each) && !isAmong(each.Id, waiting));
 	const lackingIds = lacking.map(({ Id }) => Id);
-	const applied = MessageIds.filter((each) => !isAmong(each, lackingIds));
+	// After an erasure or an overwrite, the record may lack the ids of what the earlier data includes.
+	const applied = withIds(earlier.Meta.MessageIds ?? [], MessageIds).filter((each) => !isAmong(each, lackingIds));
+	const committed = withAllIds(earlier.Meta.TransactionIds, TransactionIds);
 	const Meta = {
 		...current.Meta,
 		Turn: Turn + 1,
 		Migrations: earlier.Meta.Migrations,
 		ReleasedToken: undefined,
 		MessageIds: applied.isEmpty() ? undefined : applied,
+		TransactionIds: committed.isEmpty() ? undefined : committed,
+		Returned: returnedAfter(earlier.Meta, now, info.updatedTime),
 		RestoreIds: [id, ...RestoreIds].filter((_, index) => index < KEPT_RESTORES),
 	};
 	return withInbox({ ...withTagsOf(earlier, current), Data: earlier.Data, Lock: undefined, Meta }, [
@@ -91,7 +96,7 @@ function decide(
 		return { restored: { record: shape.record, isRepeated: true } };
 	}
 	const over = (current: StoredRecord, replaced?: StoredRecord, took?: TakenLock): Decision => {
-		const merged = withDataOf(snapshot.record, current, id);
+		const merged = withDataOf(snapshot, current, id);
 		const record = deliver?.(merged) ?? merged;
 		return { write: record, restored: { record, isRepeated: false, replaced, took } };
 	};

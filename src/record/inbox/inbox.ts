@@ -40,7 +40,8 @@ function idsOf({ Meta }: StoredRecord): ReadonlyArray<string> {
 
 /** Returns the record with this inbox. Pure. */
 export function withInbox(record: StoredRecord, inbox: ReadonlyArray<StoredMessage>): StoredRecord {
-	return { ...record, Meta: { ...record.Meta, Inbox: inbox.isEmpty() ? undefined : inbox } };
+	if (inbox.isEmpty()) return { ...record, Meta: { ...record.Meta, Inbox: undefined, Returned: undefined } };
+	return { ...record, Meta: { ...record.Meta, Inbox: inbox } };
 }
 
 /**

@@ -42,14 +42,15 @@ export function hasRoomFor(id: string, ids: ReadonlyArray<string>): boolean {
 
 /**
  * Adds `more` to the remembered ids. Ids older than `MESSAGES.keptId` can no longer be retried, and are dropped:
- * generated ones at once, and the game's only if the list exceeds {@link KEPT_IDS}. Pure.
+ * generated ones at once, and the game's only if the list exceeds {@link KEPT_IDS}. Generated ids in `more` stay until
+ * the next call, because a restore or an overwrite needs all the messages that its data has just applied. Pure.
  */
 export function withIds(ids: ReadonlyArray<string>, more: ReadonlyArray<string>): ReadonlyArray<string> {
 	const all = [...ids, ...more.filter((id) => !ids.includes(id))];
 	// The newest message's time is a lower bound for the current time, so no clock is needed.
 	const since = all.reduce((latest, id) => math.max(latest, sentAt(id)), 0) - MESSAGES.keptId;
 	const isOld = (id: string) => sentAt(id) <= since;
-	const kept = all.filter((id) => !isOld(id) || nameOf(id).sub(1, 1) === GIVEN);
+	const kept = all.filter((id) => !isOld(id) || nameOf(id).sub(1, 1) === GIVEN || more.includes(id));
 	let surplus = kept.size() - KEPT_IDS;
 	return kept.filter((id) => {
 		if (surplus <= 0 || !isOld(id)) return true;

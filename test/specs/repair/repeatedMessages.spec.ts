@@ -1,0 +1,161 @@
+import { simulate } from "../../../kit/cloud/simulate";
+import { World } from "../../../kit/cloud/world";
+import { Office } from "../admin/office";
+import { same } from "../assertions";
+import { GameOptions, KEY, recordOf, STORE, USER } from "../game";
+import { Mail, Post } from "../message/post";
+
+const HOUR = 3600;
+
+/** A player with 100 coins, and support staff whose messages wait until the player joins. */
+class Ticket {
+	public readonly office: Office;
+
+	public constructor(
+		public readonly world: World,
+		private readonly options: GameOptions<Mail> = {},
+	) {
+		this.office = new Office(world);
+		world.store(STORE).set(KEY, recordOf(100));
+		world.wait(HOUR);
+	}
+
+	/** Runs `step` and waits an hour, so that its version is kept. Returns a time at which that version was current. */
+	public hourAfter(step: () => unknown): number {
+		step();
+		const moment = this.world.cloudTime() + 1;
+		this.world.wait(HOUR);
+		return moment;
+	}
+
+	public send(coins: number, id?: string): number {
+		return this.hourAfter(() => this.office.ask((desk) => desk.send(USER, "grant", coins, id)).unwrap());
+	}
+
+	public restore(moment: number): number {
+		return this.hourAfter(() => this.office.ask((desk) => desk.restore(USER, moment)).unwrap());
+	}
+
+	public restoreAt(moment: number): void {
+		this.onServer((post) => post.run(() => post.driver.restoreAt(USER, moment)).unwrap());
+	}
+
+	/** Lets the player join and leave, and returns their coins. */
+	public visit(): number {
+		return this.onServer((post) => post.join().profile.data.coins);
+	}
+
+	/** Sends 500 and later 7, with a visit after each, so that the record forgets the first id. */
+	public payTwoTimes(): { readonly firstWaits: number; readonly bothApplied: number } {
+		const firstWaits = this.send(500);
+		this.visit();
+		this.send(7);
+		return { firstWaits, bothApplied: this.hourAfter(() => this.visit()) };
+	}
+
+	private onServer<R>(body: (post: Post) => R): R {
+		const post = new Post(this.world, this.options);
+		const result = body(post);
+		post.server.shutdown();
+		return result;
+	}
+}
+
+function withTicket(body: (ticket: Ticket) => void, options?: GameOptions<Mail>): void {
+	simulate({}, (world) => body(new Ticket(world, options)));
+}
+
+export = () => {
+	describe("rule 9.14: a message is applied once", () => {
+		it("after restoreAt goes to a version in which it still waits beside a later one", () =>
+			withTicket((ticket) => {
+				ticket.send(500);
+				ticket.restoreAt(ticket.send(7));
+				same(ticket.visit(), 607, "coins");
+			}));
+
+		const NEXT: Record<string, (ticket: Ticket, moment: number) => void> = {
+			"an undo": ({ office }) => office.ask((desk) => desk.undo(USER)).unwrap(),
+			"a second restore": (ticket, moment) => ticket.restore(moment),
+			restoreAt: (ticket, moment) => ticket.restoreAt(moment),
+		};
+		for (const name of ["an undo", "a second restore", "restoreAt"]) {
+			it(`if a restore has put it back, and ${name} goes to data that includes it`, () =>
+				withTicket((ticket) => {
+					const { firstWaits, bothApplied } = ticket.payTwoTimes();
+					ticket.restore(firstWaits);
+					NEXT[name](ticket, bothApplied);
+					same(ticket.visit(), 607, "coins");
+				}));
+		}
+
+		it("if the version in which it waits again is restored too", () =>
+			withTicket((ticket) => {
+				const { firstWaits, bothApplied } = ticket.payTwoTimes();
+				const waitsAgain = ticket.restore(firstWaits);
+				same(ticket.visit(), 600, "coins after the first restore");
+				ticket.restore(waitsAgain);
+				const { waiting } = ticket.office.ask((desk) => desk.preview(USER, bothApplied)).unwrap();
+				same(waiting, undefined, "the preview's waiting messages");
+				ticket.restore(bothApplied);
+				same(ticket.visit(), 607, "coins");
+			}));
+
+		it("if the restore that has put it back followed an erasure", () =>
+			withTicket((ticket) => {
+				const { firstWaits, bothApplied } = ticket.payTwoTimes();
+				ticket.hourAfter(() => ticket.office.ask((desk) => desk.erase(USER)).unwrap());
+				ticket.restore(firstWaits);
+				ticket.restore(bothApplied);
+				same(ticket.visit(), 607, "coins");
+			}));
+
+		it("if its id is sent again after an erasure, a visit and a restore", () =>
+			withTicket((ticket) => {
+				ticket.send(500, "order");
+				const applied = ticket.hourAfter(() => ticket.visit());
+				ticket.office.ask((desk) => desk.erase(USER)).unwrap();
+				ticket.visit();
+				ticket.restore(applied);
+				ticket.send(500, "order");
+				same(ticket.visit(), 600, "coins");
+			}));
+
+		it("if a server of 0.10.0 delivers it after a restore has put it back", () =>
+			withTicket(
+				(ticket) => {
+					const { firstWaits, bothApplied } = ticket.payTwoTimes();
+					ticket.restore(firstWaits);
+					same(ticket.visit(), 600, "coins after the first restore");
+					ticket.restore(bothApplied);
+					same(ticket.visit(), 607, "coins");
+				},
+				{ release: "d087f860" },
+			));
+	});
+
+	describe("rule 9.14: a restore keeps a waiting message that arrived after its version, although its id is older", () => {
+		for (const isPutBack of [false, true]) {
+			it(isPutBack ? "also if an earlier restore has put it back" : "if it has waited ever since", () =>
+				withTicket((ticket) => {
+					const store = ticket.world.store(STORE);
+					// A sender that retries a message keeps its id.
+					const late = { Id: `${math.floor(ticket.world.cloudTime())}~late`, Name: "grant", Value: 500 };
+					ticket.world.wait(HOUR);
+					ticket.send(7);
+					const before = ticket.hourAfter(() => ticket.visit());
+					const record = store.get<ReturnType<typeof recordOf>>(KEY)!;
+					const waits = ticket.hourAfter(() =>
+						store.set(KEY, { ...record, Meta: { ...record.Meta, Inbox: [late] } }),
+					);
+					if (isPutBack) {
+						ticket.visit();
+						ticket.restore(waits);
+					}
+					ticket.restore(before);
+					same(ticket.visit(), 607, "coins");
+				}),
+			);
+		}
+	});
+};
