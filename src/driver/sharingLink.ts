@@ -20,7 +20,7 @@ export interface SharingParts<T extends object> {
 	readonly slots: KeySlots<T>;
 	/** Whether other servers can have these records. */
 	readonly hasPeers: boolean;
-	/** Whether the game reads the other library's messages and purchases itself. */
+	/** Whether the game reads the other library's messages itself. */
 	readonly hasForeignApi: boolean;
 	/** As in `SharedBackendOptions`. */
 	readonly templateOf?: (key: string) => object | undefined;
@@ -53,12 +53,7 @@ export class SharingLink<T extends object> {
 		this.onNudge = new Signal(platform.task);
 		this.messages = new MessageDriver(platform);
 		const backend = sharedBackend(raw.backend, {
-			translation: () => ({
-				now: raw.now() ?? platform.time(),
-				placeId,
-				times,
-				readsPurchases: !parts.hasForeignApi,
-			}),
+			translation: () => ({ now: raw.now() ?? platform.time(), placeId, times }),
 			templateOf: parts.templateOf,
 			onStored: (key, record) => {
 				// Deferred, so that the session processes this response first.

@@ -10,6 +10,7 @@ import { deepClone } from "../util/deepClone";
 import { compareMigrations } from "./migrations";
 import { Claim, Ownership, ownershipOf } from "./ownership";
 import { DecidedTx, FENCED_SEQ, settleDecided, shapeOf } from "./shape";
+import { withSharedPurchases } from "./sharedPurchases";
 import { countsFor, StoredTail, withTail } from "./tail";
 import { receiptId, withAllIds } from "./transactionIds";
 import { StoredLock, StoredMeta, StoredPending, StoredRecord } from "./types";
@@ -33,6 +34,8 @@ export interface RecordRules extends LegacyRules {
 	readonly migrations: ReadonlyArray<string>;
 	/** Returns why the record would fail to load, or undefined if it would load. Does not change the record. */
 	readonly problemOf?: (record: StoredRecord) => LoadProblem | undefined;
+	/** True for a driver with `shareWith`, whose records may list purchases that the other library has granted. */
+	readonly readsPurchases?: boolean;
 }
 
 /**
@@ -286,8 +289,9 @@ export function admissionOf(
 			: admission;
 	}
 	const settled = settleDecided(shape.record, facts.decided);
+	const withPurchases = (each: StoredRecord) => (rules.readsPurchases === true ? withSharedPurchases(each) : each);
 	// If the game set `importLegacy` after this record was created, add the fields that lock the old library out.
-	const record = withLegacyLockout(settled, rules.importLegacy);
+	const record = withLegacyLockout(withPurchases(settled), rules.importLegacy);
 	const { Lock } = record;
 	const owner: Ownership =
 		claim !== undefined && Lock !== undefined ? ownershipOf(Lock, updatedTime, claim) : { verdict: "free" };
@@ -317,7 +321,9 @@ export function admissionOf(
 	const newestFormat = anyFormat || names === Migrations ? format : compareMigrations(names, rules.migrations);
 	if (newestFormat === "outdated" || newestFormat === "mismatch")
 		return { keep: newestFormat, stored: names, record };
-	return { record: newest, from: "record", isSettled: settled !== shape.record, took };
+	// The logged changes may have granted purchases too. A restore discards their goods, so it must not note their ids.
+	const admitted = anyFormat ? newest : withPurchases(newest);
+	return { record: admitted, from: "record", isSettled: settled !== shape.record, took };
 }
 
 /**

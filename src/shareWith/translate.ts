@@ -1,11 +1,9 @@
 import { RecordInfo } from "../backend/backend";
 import { withoutTestPlayers } from "../backend/userIds";
 import { unescapeOdd } from "../data/oddValues";
-import { profilePurchases } from "../importers/profilePurchases";
 import { SHARED } from "../record/migrations";
 import { Carried, carriedIn, listIn, withCarried } from "../record/payload";
 import { shapeOf } from "../record/shape";
-import { KEPT_IDS, receiptId } from "../record/transactionIds";
 import { StoredLock, StoredRecord } from "../record/types";
 import { isUnresolved } from "../record/write";
 import { CLOSED, GlobalUpdates, ProfileMetaData, SharedRecord, SharingTimes, timesOf } from "./format";
@@ -21,8 +19,6 @@ export interface Translation {
 	readonly isOpaque?: boolean;
 	/** True when reading an old version, whose `Meta.Carried` is ignored. */
 	readonly isPast?: boolean;
-	/** Adds the purchases granted under the other library to the record's transaction ids. */
-	readonly readsPurchases?: boolean;
 }
 
 function fieldsOf(value: unknown): Partial<SharedRecord> {
@@ -105,28 +101,11 @@ export function decode(stored: unknown, by: Translation): unknown {
 	const value = withOwnLock(stored, by);
 	const shape = shapeOf(value);
 	if (shape.kind !== "record" || by.isOpaque === true) return value;
-	const plain = shape.record as SharedRecord;
-	const record = withCarriedOutcome(
-		recodeRecord(by.readsPurchases === true ? withPurchases(plain) : plain, toPayload),
-	);
+	const record = withCarriedOutcome(recodeRecord(shape.record as SharedRecord, toPayload));
 	const { Data, Lock, Meta } = record;
 	if (Lock === undefined || by.isPast === true || !typeIs(Data, "table")) return record;
 	// Restore the carried fields, because the holder's logged patches apply to data that includes them.
 	return { ...record, Data: withCarried(Data, Meta.Carried) };
-}
-
-/** Adds the other library's purchase ids to `TransactionIds`, as the oldest, so that they evict none of Baton's. */
-function withPurchases(record: SharedRecord): SharedRecord {
-	const { Data, Meta } = record;
-	const granted = profilePurchases(Data, (record as Partial<SharedRecord>).MetaData?.MetaTags);
-	if (granted.isEmpty()) return record;
-	const own = Meta.TransactionIds ?? [];
-	const known = new Set(own);
-	const missing = granted
-		.filter((_, index) => index >= granted.size() - KEPT_IDS)
-		.map(receiptId)
-		.filter((id) => !known.has(id));
-	return missing.isEmpty() ? record : { ...record, Meta: { ...Meta, TransactionIds: [...missing, ...own] } };
 }
 
 /** Attaches `Pending.Carried` to its data, so that a message processed in a drop-in trade commits with that trade. */
