@@ -126,8 +126,9 @@ export class Desk {
 		value: unknown,
 		id?: string,
 		create?: boolean,
+		evenIfImported?: boolean,
 	): Result<Sent> {
-		return this.sendBy(sendToHandler, who, { name, value, id, create });
+		return this.sendBy(sendToHandler, who, { name, value, id, create, evenIfImported });
 	}
 
 	/** Rolls a record's data back to `unixSeconds`, and kicks an online player. Errors: see {@link restoreSnapshot}. */

@@ -5,6 +5,7 @@ import {
 	gameDataIn,
 	holderWroteAt,
 	isAnyJournal,
+	isForeign,
 	isPointer,
 	isShared,
 	JournalState,
@@ -16,6 +17,7 @@ import {
 	RawRecord,
 	ReadRecord,
 	readThrough,
+	recordIn,
 	Result,
 	shapeOf,
 	staleAfter,
@@ -62,8 +64,8 @@ export interface MessageName {
  */
 export function usedAtIn(value: unknown, { id, toHandler }: MessageName): number | undefined {
 	const shape = shapeOf(value);
-	if (shape.kind === "other") return undefined;
-	const meta = shape.kind === "nothing" ? shape.placeholder : shape.record.Meta;
+	if (isForeign(value)) return undefined;
+	const meta = shape.kind === "nothing" ? shape.placeholder : recordIn(value)?.Meta;
 	const waiting = toHandler === true ? [] : (meta?.Inbox ?? []).map(({ Id }) => Id);
 	const ids = [...(meta?.MessageIds ?? []), ...waiting, ...sentIds(value ?? {})];
 	return ids.map(partsOfId).find((each) => each.id === id)?.sentAt;

@@ -14,9 +14,7 @@ export interface Reads {
 
 /** The calls that may change records. The audit log records each one's name, arguments and result. */
 export interface Writes {
-	send(
-		args: Who & { message: string; value?: unknown; id?: string; create?: boolean; to?: Types.Recipient },
-	): Types.Sent;
+	send(args: Who & SendArguments): Types.Sent;
 	restore(args: Who & { at: number; id: string; abandonTransaction?: string; versionAt?: number }): Types.Restored;
 	undo(args: Who & { id?: string }): Types.Restored;
 	reopen(args: Who & { to?: Types.Recipient }): Types.Reopened;
@@ -47,6 +45,15 @@ export type Answer<T> =
 interface Who {
 	/** A user id or a key. */
 	readonly who: number | string;
+}
+
+interface SendArguments {
+	readonly message: string;
+	readonly value?: unknown;
+	readonly id?: string;
+	readonly create?: boolean;
+	readonly to?: Types.Recipient;
+	readonly evenIfImported?: boolean;
 }
 
 export interface SweepArguments {

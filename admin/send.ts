@@ -10,6 +10,8 @@ export interface SendRequest {
 	readonly id?: string;
 	/** Whether to send to a key without a record. By default it does, unless the key looks like a mistyped user id. */
 	readonly create?: boolean;
+	/** For a message to a handler: whether to send it even to a record that a `DataDriver` has imported or created. */
+	readonly evenIfImported?: boolean;
 }
 
 /** What a send with this id finds in a stored value. Pure. */
@@ -59,7 +61,8 @@ export function send(
 	// `send` throws for an invalid option, which here is bad input and not a programming error.
 	const [isOk, result] = pcall(() => message.send(userId ?? key, value, { id }));
 	if (!isOk) return err(new BatonError("invalid_data", tostring(result)));
-	if (result.success || result.error === used) return ok(seen.sent!);
+	// A record that is not imported yet rejects the message, but its handler may have been sent the same id.
+	if (result.success || seen.sent?.repeated === true) return ok(seen.sent!);
 	if (result.error.type !== "unknown_outcome" || seen.hasWritten === true) return result;
 	const cause = (result.error.cause?.message ?? "").split(MAY_BE_STORED).join("");
 	return err(new BatonError("roblox", `Baton: nothing was sent. ${cause}`, { ...details, retryable: true }));

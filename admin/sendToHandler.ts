@@ -6,6 +6,7 @@ import {
 	hasRoomFor,
 	isAmong,
 	isForeign,
+	isShared,
 	messageId,
 	ok,
 	RawRecord,
@@ -36,8 +37,14 @@ interface Decision {
 	readonly refusal?: readonly [kind: "invalid_record" | "inbox_full" | "busy", why: string];
 }
 
+/** Why a record that a driver has imported gets no message for a handler. Only a drop-in would ever read it. */
+const IMPORTED =
+	"a DataDriver has imported or created the record, and reads no messages for handlers. Send it with --to driver, " +
+	"under the same id. If your game has gone back to Baton's ProfileStore or ProfileService, add --even-if-imported " +
+	"(the option evenIfImported)";
+
 /** The send's transform. Idempotent, because the record remembers the id. Pure. */
-function decide(value: unknown, message: StoredMessage): Decision {
+function decide(value: unknown, message: StoredMessage, evenIfImported: boolean): Decision {
 	if (isForeign(value))
 		return {
 			refusal: [
@@ -55,6 +62,8 @@ function decide(value: unknown, message: StoredMessage): Decision {
 	const isSame = (id: string): boolean => isAmong(id, [message.Id]);
 	const knownAs = [...sentIds(record), ...(Meta?.MessageIds ?? [])].find(isSame);
 	if (knownAs !== undefined) return reopened !== undefined ? { write: reopened } : { knownAs };
+	if (recordIn(value) !== undefined && !isShared(value) && !evenIfImported)
+		return { refusal: ["invalid_record", IMPORTED] };
 	// A message sent to a driver by mistake can be redirected, unless a session may have applied it in memory.
 	if (Lock !== undefined && Meta?.Inbox?.some(({ Id }) => isSame(Id)) === true) {
 		const why = `a message with this id is waiting for a DataDriver, and server ${Lock.JobId} holds the session lock. Send it again once the player has left`;
@@ -101,7 +110,7 @@ function presenceOf({ Lock, MetaData }: RawRecord, now: number): Pick<Sent, "isO
  */
 export function sendToHandler(desk: DeskStore, key: string, request: SendRequest, now: number): Result<Sent> {
 	const { raw, platform, publisher } = desk;
-	const { name, id, create } = request;
+	const { name, id, create, evenIfImported = false } = request;
 	const details = { store: raw.name, key };
 	const envelope = desk.messenger.envelope(key, name, request.value);
 	if (!envelope.success) return envelope;
@@ -111,7 +120,7 @@ export function sendToHandler(desk: DeskStore, key: string, request: SendRequest
 	let hasWritten = false as boolean;
 	const attempt = () =>
 		raw.update<Result<[Sent, RawRecord]>>(key, "caller", (value, info) => {
-			const { write, knownAs, refusal } = decide(value, message);
+			const { write, knownAs, refusal } = decide(value, message, evenIfImported);
 			if (refusal !== undefined) {
 				const text = `Baton: nothing was sent to "${key}" in store "${raw.name}": ${refusal[1]}`;
 				return { report: err(new BatonError(refusal[0], text, details)) };

@@ -36,9 +36,9 @@ export const HANDLERS: Handlers = {
 	previewErase: (desk, { who }) => desk.previewErase(who),
 	previewSweep: (desk, { perMinute, undoDays }, { pace, onProgress }) =>
 		paced(pace, perMinute, () => desk.previewSweep({ undoDays, onProgress })),
-	send: (desk, { who, message, value, id, create, to }) =>
+	send: (desk, { who, message, value, id, create, to, evenIfImported }) =>
 		to === "handler"
-			? desk.sendToHandler(who, message, value, id, create)
+			? desk.sendToHandler(who, message, value, id, create, evenIfImported)
 			: desk.send(who, message, value, id, create),
 	restore: (desk, args) => desk.restore(args.who, args.at, args),
 	undo: (desk, { who, id }) => desk.undo(who, id),

@@ -18,6 +18,8 @@ interface Stored {
 	readonly GlobalUpdates?: readonly [index: number, list: ReadonlyArray<ReadonlyArray<unknown>>];
 	readonly UserIds?: unknown;
 	readonly RobloxMetaData?: unknown;
+	/** The ids of the admin tools' messages. The import keeps them, so that a rerun of `baton send` pays nobody twice. */
+	readonly CKSent?: unknown;
 }
 
 /** The fields that ProfileStore and ProfileService store next to `Data`. They also remain in the imported record. */
@@ -76,7 +78,7 @@ export function fromProfileStore<T>(
 		library: "ProfileStore",
 		read: (value, key = NO_KEY_INFO) => {
 			if (!typeIs(value, "table")) return undefined;
-			const { Data, MetaData, GlobalUpdates, UserIds, RobloxMetaData } = value as Stored;
+			const { Data, MetaData, GlobalUpdates, UserIds, RobloxMetaData, CKSent } = value as Stored;
 			const isWhole = isTable(Data) && isTable(MetaData);
 			const isOnlyMessages = Data === undefined && MetaData === undefined;
 			if (!isTable(GlobalUpdates) || !(isWhole || isOnlyMessages)) return undefined;
@@ -101,7 +103,7 @@ export function fromProfileStore<T>(
 				isNew: isOnlyMessages,
 				lock: lockOf(session, deadAfterSeconds),
 				// Even when locked out, ProfileStore rewrites the key's user ids and metadata from the last two fields.
-				keeps: { MetaData: closed, GlobalUpdates: [index, []], UserIds, RobloxMetaData },
+				keeps: { MetaData: closed, GlobalUpdates: [index, []], CKSent, UserIds, RobloxMetaData },
 			};
 		},
 		keepOut: KEEPS_OUT_PROFILE_STORE,

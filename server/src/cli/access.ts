@@ -20,6 +20,7 @@ export const USAGE = `${SUMMARIES.join("\n")}
   --out <file>          writes each row's result to a CSV file
   --id <text>           makes a send or restore safe to repeat
   --to <handler|driver> use handler for a game with ProfileStore's or ProfileService's API (driver); or BATON_SEND_TO
+  --even-if-imported    with --to handler, also sends to records that a DataDriver has imported; only for a game on a drop-in
   --create              sends even if the key has no record
   --abandon-transaction <token>   restores even though this trade's outcome is lost
   --undo-days <n>       makes a sweep also remove undo copies older than n days
@@ -126,6 +127,7 @@ export function readRequest(
 		column,
 		out,
 		create,
+		"even-if-imported": evenIfImported,
 		"per-minute": perMinute,
 		"value-column": valueColumn,
 		"field-column": fieldColumns,
@@ -141,6 +143,7 @@ export function readRequest(
 	if (unsent !== undefined)
 		throw new UsageError(`--as-text needs a heading that --value-column or --field-column names, not "${unsent}"`);
 	const sendTo = checkRecipient("--to or BATON_SEND_TO", values.to ?? (env.BATON_SEND_TO || undefined));
+	if (evenIfImported === true && sendTo !== "handler") throw new UsageError("--even-if-imported needs --to handler");
 	if (at !== undefined && values.fresh) throw new UsageError("--at and --fresh cannot be combined. Remove one");
 	const requestsPerMinute = perMinute === undefined ? undefined : whole("--per-minute", perMinute);
 	const audit = {
@@ -166,5 +169,6 @@ export function readRequest(
 		undoDays: undoDays === undefined ? undefined : undoDays === "0" ? 0 : whole("--undo-days", undoDays),
 		out,
 		create,
+		evenIfImported,
 	};
 }

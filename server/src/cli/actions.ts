@@ -133,7 +133,7 @@ function checkSendable(look: Look, toHandler: boolean): void {
 	if (sharing !== "unmoved" || toHandler) return;
 	throw new DeskError(
 		"invalid_record",
-		`${key} was written by ProfileStore or ProfileService. To reach a MessageHandler or GlobalUpdates, add --to handler. A message for a DataDriver has to wait until the player has joined a server with Baton`,
+		`${key} was written by ProfileStore or ProfileService. To reach a MessageHandler, GlobalUpdates or the function of fromProfileStore, add --to handler. A message for a DataDriver has to wait until the player has joined a server with Baton`,
 	);
 }
 
@@ -152,7 +152,7 @@ function withAdvice<T>(call: Promise<T>, advice: string | undefined): Promise<T>
 }
 
 export function sending(desk: Desk, request: Request, [message, ...words]: Lines): Action {
-	const { valueColumn, fieldColumns, access } = request;
+	const { valueColumn, fieldColumns, evenIfImported, access } = request;
 	const [valueWords, valueOf] = valuesOf(request, words);
 	const columns = valueColumn === undefined ? fieldColumns : [valueColumn];
 	const hasValue = words.length > 0 || columns !== undefined;
@@ -204,7 +204,10 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 		run: async (target, id) => {
 			const value = valueOf(target);
 			const advice = fileAdvice(request, target.who);
-			const sent = await withAdvice(desk.send(target.who, message!, value, id, { create }), advice);
+			const sent = await withAdvice(
+				desk.send(target.who, message!, value, id, { create, evenIfImported }),
+				advice,
+			);
 			return { status: sent.repeated ? "repeated" : "done", ...reportOf(sent, id, value) };
 		},
 		changeSince: ({ args }, target) => {

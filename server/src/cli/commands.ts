@@ -68,7 +68,7 @@ export const COMMANDS: ReadonlyArray<Command> = [
 		parameters: [WHO, "<message>"],
 		rest: "[value]",
 		summary: "sends one of the game's messages; the value is JSON, or coins=500 item=sword",
-		flags: ["create", "to", "value-column", "field-column", "as-text"],
+		flags: ["create", "to", "even-if-imported", "value-column", "field-column", "as-text"],
 		action: sending,
 	},
 	{

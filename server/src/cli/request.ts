@@ -18,6 +18,7 @@ export interface Request {
 	readonly undoDays?: number;
 	readonly out?: string;
 	readonly create?: boolean;
+	readonly evenIfImported?: boolean;
 	readonly purge: boolean;
 	readonly abandonTransaction?: string;
 }
@@ -42,6 +43,7 @@ export const FLAGS = {
 	from: { type: "string" },
 	create: { type: "boolean" },
 	to: { type: "string" },
+	"even-if-imported": { type: "boolean" },
 	"value-column": { type: "string" },
 	"field-column": { type: "string", multiple: true },
 	"as-text": { type: "string", multiple: true },

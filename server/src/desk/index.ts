@@ -159,7 +159,8 @@ export class Desk {
 		options: SendOptions = {},
 	): Promise<Outcome<Sent>> {
 		const { sendTo: to } = this;
-		const sent = dated(await this.write("send", { who, message, value, id, create: options.create, to }));
+		const { create, evenIfImported } = options;
+		const sent = dated(await this.write("send", { who, message, value, id, create, to, evenIfImported }));
 		if (sent.isShared === true && to === undefined && !this.hasWarned) {
 			this.hasWarned = true;
 			process.emitWarning(SHARED_WARNING, "BatonWarning");

@@ -70,6 +70,12 @@ export interface SendOptions {
 	 * key, warns for a key such as `Guild_2`, and rejects what looks like a mistyped user id or a username.
 	 */
 	readonly create?: boolean;
+	/**
+	 * With `sendTo: "handler"`: sends even to a record that a `DataDriver` has imported or created, instead of failing
+	 * with `invalid_record`. Only for a game that has since moved to Baton's `ProfileStore` or `ProfileService`, because
+	 * a driver never reads such a message. Default: false.
+	 */
+	readonly evenIfImported?: boolean;
 }
 
 export interface EraseOptions {

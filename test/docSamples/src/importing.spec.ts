@@ -81,6 +81,17 @@ export = () => {
 				expect(load(savedByProfileStore({ coins: 500 }), "sharedRecords")).to.equal(textOf({ coins: 500 }));
 			});
 
+			it("imports a player with their waiting payments, even one who has never played", () => {
+				const GlobalUpdates = [1, [[1, 1, false, { type: "grant", value: 500 }]]];
+				const cloud = savedByProfileStore({ coins: 100, xp: 3 });
+				const store = cloud.store("PlayerStore");
+				store.set("1", { ...store.get<object>("1"), GlobalUpdates });
+				expect(load(cloud, "profileImport")).to.equal(textOf({ coins: 600, xp: 3 }));
+				const empty = new Cloud();
+				empty.store("PlayerStore").set("1", { GlobalUpdates });
+				expect(load(empty, "profileImport")).to.equal(textOf({ coins: 500 }));
+			});
+
 			it("upgrades an existing player once with the game's own migration, and a new player never", () => {
 				const upgraded = textOf({ version: 2, coins: 5000 });
 				expect(load(savedByProfileStore({ coins: 500 }), "ownMigrations")).to.equal(upgraded);

@@ -137,6 +137,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		exports: ["playerData"],
 		hasNoScene: true,
 	},
+	profileImport: { page: IMPORTING, has: /fromProfileStore\(/, exports: ["playerData"], hasNoScene: true },
 	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
 	lyra: {
 		page: "docs/internals/imports.md",
@@ -176,7 +177,7 @@ const CHANGES_DATA =
 	/\b(increment|edit|editing|update|trade|transaction|send|receipts|boundReceipts|TradeAsync|escrow|stock|health)\(|(account|plot).set\(|\.Data\.\w+ [-+]?= /;
 
 /** Imports and state stores can lose data without any such call. */
-const COPIES_DATA = /fromLapis\(|shareWith|txPatch|shown = atom/;
+const COPIES_DATA = /from(Lapis|ProfileStore)\(|shareWith|txPatch|shown = atom/;
 
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
