@@ -22,8 +22,12 @@ jobs:
                     - { name: games, flags: "" }
                     - { name: differential, flags: "--game differential" }
                     - { name: fleet, flags: "--fleet" }
+                    - { name: lifetimes, flags: "--lifetimes" }
         steps:
             - uses: actions/checkout@v7
+              with:
+                  # Lives also run the last release, which is compiled from the history.
+                  fetch-depth: 0
             - uses: actions/setup-node@v7
               with:
                   node-version: 24

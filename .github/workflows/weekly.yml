@@ -33,6 +33,7 @@ jobs:
                     - bench -- --desk
                     - mutate
                     - mutate -- --search
+                    - mutate -- --lifetimes
                     # Includes the fixed seeds and the examples of older releases that test:rest omits.
                     - test:all
                     # The short specs, compiled as on live servers.

@@ -3,6 +3,7 @@ import { dropIn } from "./dropIn";
 import { edits } from "./edits";
 import { escrow } from "./escrow";
 import { leaving } from "./leaving";
+import { lifetimes } from "./lifetimes";
 import { underLoad } from "./load";
 import { locks } from "./locks";
 import { messages } from "./messages";
@@ -40,6 +41,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...redoRecords,
 	...dropIn,
 	...escrow,
+	...lifetimes,
 ];
 
 /** Breaks a place by the mutant of this name, before any other module of it is loaded. */

@@ -18,5 +18,7 @@ export interface RuleMutant {
 	readonly rules: ReadonlyArray<string>;
 	/** Why the random search cannot catch it, and only a scripted spec can. */
 	readonly scriptedOnly?: string;
+	/** True if the search with `--lifetimes` must catch it. */
+	readonly isForLifetimes?: boolean;
 	readonly breaks: Break;
 }

@@ -40,6 +40,7 @@ export const shareWith: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a lock outlives an old server's session",
 		rules: ["S20"],
+		isForLifetimes: true,
 		breaks: seesRecord((record) => {
 			const { Lock, MetaData } = record as Partial<SharedRecord>;
 			if (Lock === undefined || MetaData === undefined || MetaData.ActiveSession !== undefined) return record;

@@ -18,10 +18,11 @@ npm run mutate -- <words>     breaks each file of src/ whose path contains one o
 npm run mutate -- --changed   the files that differ from the last commit but one; --changed=main: from another
 npm run mutate -- --search    plays the broken builds of locks, tails and commits against the random search alone, each up
                               to its first alarm or 300 seeds (--seeds <n>), and goes on where its last run has stopped;
-                              with rules or words, it hunts those`;
+                              with rules or words, it hunts those
+npm run mutate -- --lifetimes plays the broken builds that need a game's whole life against that search, for up to 500 seeds`;
 
 /** The most seeds for a broken build, and for each small fault of a file. */
-const SEEDS = { build: 300, file: 100 };
+const SEEDS = { build: 300, life: 500, file: 100 };
 
 /** Specs of the emulated cloud do not run the package; the search's own seeds and orders take too long. */
 const NOT_HUNTING = /^test\/specs\/(cloud|simulation|orders)\//;
@@ -31,6 +32,7 @@ const { values, positionals } = readArguments(USAGE, args, {
 	changed: { type: "string" },
 	thorough: { type: "boolean" },
 	search: { type: "boolean" },
+	lifetimes: { type: "boolean" },
 	seeds: { type: "string" },
 });
 const isRule = (word: string): boolean => /^(T\da?|[SEX]\d\d?|\d\d?)(\.\d+)?$/.test(word);
@@ -61,9 +63,14 @@ async function mutantsOf(numbers: ReadonlyArray<string>): Promise<ReadonlyArray<
 
 /** Answers whether the search has caught every build that it can. Those that only a spec can catch are played if named. */
 async function breakBuilds(numbers: ReadonlyArray<string>): Promise<boolean> {
-	const seeds = seedsOr(SEEDS.build);
+	const { lifetimes = false } = values;
+	const seeds = seedsOr(lifetimes ? SEEDS.life : SEEDS.build);
 	const isNamed = numbers.length > 0;
-	const mutants = (await mutantsOf(numbers)).filter(({ rules }) => isNamed || rules.some(isCoreRule));
+	const all = await mutantsOf(numbers);
+	const mutants = lifetimes
+		? all.filter(({ isForLifetimes }) => isForLifetimes).map((mutant) => ({ ...mutant, scriptedOnly: undefined }))
+		: all.filter(({ rules }) => isNamed || rules.some(isCoreRule));
+	if (mutants.length === 0) throw new StepFailure(`--lifetimes has no broken build of rule ${numbers.join(" or ")}.`);
 	const hunted = mutants.filter(({ scriptedOnly }) => isNamed || scriptedOnly === undefined);
 	const place = await makeSpecPlace();
 	const caughtIn = (hunts: Hunts): number =>
@@ -73,7 +80,8 @@ async function breakBuilds(numbers: ReadonlyArray<string>): Promise<boolean> {
 			place,
 			workers,
 			seeds,
-			file: fromRoot("build", "broken-builds.json"),
+			lifetimes,
+			file: fromRoot("build", lifetimes ? "broken-lives.json" : "broken-builds.json"),
 			onProgress: (sofar) => progress(`${caughtIn(sofar)}/${hunted.length}`),
 		}),
 	);
@@ -138,8 +146,11 @@ async function breakFiles(words: ReadonlyArray<string>): Promise<void> {
 
 try {
 	const files = positionals.filter((word) => !isRule(word));
-	if (files.length > 0 || values.changed !== undefined) await breakFiles(files);
-	else if (!(await (values.search === true ? breakBuilds : breakRules)(positionals))) process.exitCode = 1;
+	const isOfFiles = files.length > 0 || values.changed !== undefined;
+	if (isOfFiles && values.lifetimes === true) throw new StepFailure("--lifetimes takes rules, not files.");
+	if (isOfFiles) await breakFiles(files);
+	else if (!(await ((values.search ?? values.lifetimes) === true ? breakBuilds : breakRules)(positionals)))
+		process.exitCode = 1;
 } catch (error) {
 	note(textOf(error));
 	process.exitCode = 1;

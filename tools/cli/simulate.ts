@@ -3,7 +3,8 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { OrdersReport, SeedReport } from "../host/protocol.ts";
-import { textOf } from "../lib/failure.ts";
+import { StepFailure, textOf } from "../lib/failure.ts";
+import { compileReleases, lackOf, LAST_RELEASE } from "../lib/releases.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { placeOfCommit } from "../simulate/commitPlace.ts";
@@ -39,6 +40,7 @@ npm run simulate -- --keep <folder> writes the report and the whole trace of eac
 npm run simulate -- --game <name>   plays only one game of each seed: ${GAMES.join(", ")}
                                     differential, the originals against the drop-in, is played only when named
 npm run simulate -- --fleet         plays servers on ProfileStore, ProfileService and Baton together, then a rollback
+npm run simulate -- --lifetimes     plays a game's whole life: deployments, restores and months without players
 npm run simulate -- --compare <commit>
                                     compares the trace hashes of ${COMPARED.count} seeds with those of that commit;
                                     takes --first, --count, --seed, --game and --fleet
@@ -67,6 +69,7 @@ function readArguments() {
 				game: { type: "string" },
 				keep: { type: "string" },
 				fleet: { type: "boolean" },
+				lifetimes: { type: "boolean" },
 				small: { type: "boolean" },
 				depth: { type: "string", default: "2" },
 				order: { type: "string" },
@@ -92,6 +95,9 @@ function readArguments() {
 		}
 		if (values.game !== undefined && values.fleet === true)
 			throw new UsageError("--fleet is a game of its own, and takes no --game");
+		const other = (["game", "fleet", "compare", "small"] as const).find((name) => values[name] !== undefined);
+		if (values.lifetimes === true && other !== undefined)
+			throw new UsageError(`--lifetimes is a search of its own, and takes no --${other}`);
 		if (values.game !== undefined && !GAMES.includes(values.game))
 			throw new UsageError(`--game takes one of ${GAMES.join(", ")}`);
 		if (values.compare !== undefined) {
@@ -133,8 +139,8 @@ async function playSmall(
 }
 
 async function main(): Promise<boolean> {
-	const { seconds, count, first, seed, isSingle, small, fleet, game, trace, keep, help, compare, write, ...orders } =
-		readArguments();
+	const { seconds, count, first, seed, isSingle, trace, keep, ...modes } = readArguments();
+	const { small, fleet, lifetimes, game, help, compare, write, ...orders } = modes;
 	if (help === true) {
 		print(USAGE);
 		return true;
@@ -152,7 +158,13 @@ async function main(): Promise<boolean> {
 			games: fleet === true ? ["fleet"] : game !== undefined ? [game] : DEFAULT_GAMES,
 		});
 	}
+	if (lifetimes === true && (await compileReleases([LAST_RELEASE])).length > 0)
+		throw new StepFailure(`--lifetimes plays the last release too, and ${lackOf(LAST_RELEASE)}`);
 	const place = await makeTestPlace();
+	// A seed by itself leaves some games out, so a failure's command has to select its game.
+	const isSide = game !== undefined && game !== "main";
+	const flags =
+		lifetimes === true ? "--lifetimes" : fleet === true ? "--fleet" : isSide ? `--game ${game}` : undefined;
 	if (small === true) return playSmall(place, { ...orders, trace });
 	const until = performance.now() + seconds * 1000;
 	let next = isSingle ? seed : first;
@@ -167,15 +179,12 @@ async function main(): Promise<boolean> {
 			shrinkSeconds: 60,
 			hash: isSingle,
 			fleet,
-			game,
+			game: lifetimes === true ? "lifetimes" : game,
 			trace,
 			onReport: (report) => {
 				reports.push(report);
 				progress(`${reports.length} seeds`);
 				if (report.failure === undefined) return;
-				// A seed by itself leaves some games out.
-				const isSide = game !== undefined && game !== "main";
-				const flags = fleet === true ? "--fleet" : isSide ? `--game ${game}` : undefined;
 				const text = flags !== undefined ? failureTextOf(flags, report) : failureText(report);
 				print(text);
 				if (keep === undefined) return;

@@ -25,6 +25,8 @@ export interface BuildOptions {
 	readonly workers: number;
 	/** The most seeds for each build. */
 	readonly seeds: number;
+	/** Whether to play lives in place of the default games. */
+	readonly lifetimes?: boolean;
 	/** Where the hunts are kept between runs. They count for as long as the place is the same. */
 	readonly file: string;
 	readonly onProgress?: (hunts: Hunts) => void;
@@ -47,7 +49,7 @@ function readHunts(file: string, hash: string): Hunts {
 
 /** Plays the random search on each broken build, up to its first alarm. Goes on where the last run has stopped. */
 export async function huntBuilds(mutants: ReadonlyArray<RuleMutant>, options: BuildOptions): Promise<Hunts> {
-	const { place, workers, seeds, file } = options;
+	const { place, workers, seeds, lifetimes, file } = options;
 	const ground: Ground = { place, variants: [], workers };
 	const hash = hashOf(place);
 	const hunts = readHunts(file, hash);
@@ -66,7 +68,7 @@ export async function huntBuilds(mutants: ReadonlyArray<RuleMutant>, options: Bu
 		if (rule === undefined) return undefined;
 		playing.add(rule);
 		const last = Math.min(seeds, played(rule) + TURN_SEEDS);
-		return { rule, specs: [], firstSeed: BASE_SEED + played(rule) + 1, seeds: BASE_SEED + last };
+		return { rule, specs: [], lifetimes, firstSeed: BASE_SEED + played(rule) + 1, seeds: BASE_SEED + last };
 	};
 	await playJobs(ground, next, (job, { caught }) => {
 		playing.delete(job.rule);
@@ -86,7 +88,7 @@ export async function huntBuilds(mutants: ReadonlyArray<RuleMutant>, options: Bu
 	const controls = [...new Set(unchecked.map(([, hunt]) => BASE_SEED + hunt.seeds))];
 	const nextControl = (): Job | undefined => {
 		const seed = controls.shift();
-		return seed === undefined ? undefined : { specs: [], firstSeed: seed, seeds: seed };
+		return seed === undefined ? undefined : { specs: [], lifetimes, firstSeed: seed, seeds: seed };
 	};
 	await playJobs(ground, nextControl, (job, { caught }) => {
 		for (const [name, hunt] of unchecked)

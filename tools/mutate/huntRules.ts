@@ -10,6 +10,8 @@ export interface RuleMutant {
 	readonly rules: ReadonlyArray<string>;
 	/** Why the random search cannot catch it. */
 	readonly scriptedOnly?: string;
+	/** True if the search with `--lifetimes` must catch it. */
+	readonly isForLifetimes?: boolean;
 }
 
 export interface RuleVerdict {

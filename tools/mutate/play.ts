@@ -21,6 +21,8 @@ export interface Job {
 	/** The seeds of the random search that follow: up to this one, and from `firstSeed` or 1. */
 	readonly seeds?: number;
 	readonly firstSeed?: number;
+	/** Whether the seeds play lives in place of the default games. */
+	readonly lifetimes?: boolean;
 	/** CPU seconds that a spec or seed may take; one that a fault makes endless counts as failed. Default: 60. */
 	readonly limitSeconds?: number;
 }
@@ -61,11 +63,14 @@ export interface Played {
 	readonly seconds: number;
 }
 
-function textOf({ variant, rule, specs, surveySeconds, seeds, firstSeed }: Job, { variants }: Ground): string {
+function textOf(
+	{ variant, rule, specs, surveySeconds, seeds, firstSeed, lifetimes }: Job,
+	{ variants }: Ground,
+): string {
 	// The place is the first, and each variant one more.
 	const place = variant === undefined ? 1 : variant + 2;
 	const module = variant === undefined ? "" : variants[variant]!.path;
-	const first = [place, module, rule ?? "", surveySeconds ?? "", seeds ?? 0, firstSeed ?? 1];
+	const first = [place, module, rule ?? "", surveySeconds ?? "", seeds ?? 0, firstSeed ?? 1, lifetimes === true];
 	return [first, ...specs.map(({ path, names = [] }) => [path, ...names])].map((line) => line.join("\t")).join("\n");
 }
 

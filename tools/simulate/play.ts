@@ -16,7 +16,7 @@ export interface SearchOptions {
 	readonly trace?: boolean;
 	/** Plays mixed fleets in place of the usual games. */
 	readonly fleet?: boolean;
-	/** Plays only this game of each seed. */
+	/** Plays only this game of each seed, or `lifetimes`. */
 	readonly game?: string;
 	readonly onReport: (report: SeedReport) => void;
 	readonly onLog: (text: string) => void;

@@ -41,15 +41,12 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 	// The side games count neither.
 	const played =
 		hours > 0 ? `, ${hours.toFixed(1)} simulated server-hours, ${sum(({ writes }) => writes)} durable writes` : "";
+	const judged = counts.has(JUDGED) ? ` (${counts.get(JUDGED)} edits were judged)` : "";
 	return [
 		...section("Faults that hit a call:", faults),
 		...section("Whatever else happened:", others),
 		...section("Rare states reached:", rareStates),
-		...linesOf(
-			counts,
-			EXEMPTED,
-			`Exemptions, by how many edits or calls needed each (${counts.get(JUDGED) ?? 0} edits were judged):`,
-		),
+		...linesOf(counts, EXEMPTED, `Exemptions, by how many edits or calls needed each${judged}:`),
 		`${reports.length} seeds${played}; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
 	].join("\n");
 }

@@ -39,7 +39,7 @@ end
 
 local function play(job)
 	local lines = string.split(job, "\n")
-	local variant, changed, rule, seconds, seeds, firstSeed = table.unpack(string.split(lines[1], "\t"))
+	local variant, changed, rule, seconds, seeds, firstSeed, lifetimes = table.unpack(string.split(lines[1], "\t"))
 	local began = os.clock()
 	local limit = tonumber(seconds)
 	local hasFailed = false
@@ -99,9 +99,16 @@ local function play(job)
 		end
 	end
 
+	local function playSeed(seed: number): any
+		if lifetimes == "true" then
+			return runner.load(`{SOURCES}test/simulation/lifetimes/lifeSeed`).playLife(seed, globals.__BATON_BOOT)
+		end
+		return runner.load(`{SOURCES}test/simulation/runSeed`).playSeed(seed)
+	end
+
 	for seed = tonumber(firstSeed), tonumber(seeds) do
 		emit({ type = "playingSeed", seed = seed })
-		local success, report = pcall(runner.load(`{SOURCES}test/simulation/runSeed`).playSeed, seed)
+		local success, report = pcall(playSeed, seed)
 		local failure = if success then report.failure else threads.describe(report)
 		if failure ~= nil then
 			emit({ type = "seed", seed = seed, failure = failure })

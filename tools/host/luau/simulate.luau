@@ -40,7 +40,16 @@ if ONLY == "differential" then
 	end
 end
 
-emit({ type = "rareStates", names = if ONLY then {} else rareStates })
+if ONLY == "lifetimes" then
+	local life = require("test", "simulation", "lifetimes", "lifeSeed")
+	local boot = import("extras").__BATON_BOOT
+	rareStates = life.RARE_STATES
+	playSeed = function(seed: number): any
+		return life.playLife(seed, boot)
+	end
+end
+
+emit({ type = "rareStates", names = if ONLY and ONLY ~= "lifetimes" then {} else rareStates })
 
 local function describe(injections)
 	local lines = {}

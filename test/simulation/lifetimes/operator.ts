@@ -1,0 +1,118 @@
+import { Desk } from "../../../admin/desk";
+import { pickOne } from "../../../kit/chaos/chances";
+import { SeededRandom } from "../../../kit/cloud/random";
+import { World } from "../../../kit/cloud/world";
+import { Result } from "../../../src/result";
+import { Office } from "../../specs/admin/office";
+import { GIFT, USERS } from "./api";
+import { pick } from "./deployments";
+import { GameServer } from "./gameServer";
+import { Ledger } from "./ledger";
+import { Players } from "./players";
+
+/** The game's staff, who use the admin CLI and the game's own support commands. */
+export class Operator {
+	/** The times to which a player may be restored, in Unix seconds. */
+	private readonly moments = new Array<number>();
+
+	public constructor(
+		private readonly world: World,
+		private readonly ledger: Ledger,
+		private readonly players: Players,
+		private readonly random: SeededRandom,
+	) {}
+
+	public noteMoment(): void {
+		this.moments.push(this.world.cloudTime());
+	}
+
+	/** Sends each of some players a message with the admin CLI, for the API that `at` has. Yields. */
+	public compensate({ deployment }: GameServer): void {
+		const isOnDriver = deployment.kind === "driver";
+		for (const user of USERS) {
+			if (!this.random.chance(0.6)) continue;
+			const action = this.ledger.begin("send", isOnDriver, [user]);
+			const id = this.random.chance(0.25) ? action.id : undefined;
+			const sent = this.ask(`sends ${action.id} to user ${user}`, (desk) =>
+				isOnDriver
+					? desk.send(user, GIFT, action.id, id, false)
+					: desk.sendToHandler(user, GIFT, { Type: action.id }, id, false),
+			);
+			this.ledger.ended(action, sent.success ? "confirmed" : "unknown");
+		}
+	}
+
+	/** Replaces or erases the data of one player or of several, through the admin CLI or on `at`. Yields. */
+	public intervene(at: GameServer): void {
+		const { random } = this;
+		const users = random.chance(0.5) ? [pick(random, USERS)] : USERS.filter(() => random.chance(0.7));
+		const forAll = (step: (user: number) => void) => () => users.forEach(step);
+		const { restoreAt, overwrite } = at.api;
+		const moment = this.drawMoment();
+		const restoring = (unixSeconds: number) =>
+			forAll((user) =>
+				this.ask(`restores user ${user} to ${unixSeconds}`, (desk) => desk.restore(user, unixSeconds)),
+			);
+		const undo = forAll((user) => this.ask(`undoes the restore of user ${user}`, (desk) => desk.undo(user)));
+		// An operator may find that they have chosen the wrong time.
+		const restore = (): void => {
+			restoring(moment)();
+			if (random.chance(0.6)) pick(random, [undo, undo, restoring(this.drawMoment())])();
+		};
+		const restoreInGame = forAll((user) =>
+			this.runOn(at, `restores user ${user} to ${moment}`, () => restoreAt!(user, moment)),
+		);
+		const overwriting = (versionsBack?: number) =>
+			forAll((user) => {
+				const { id } = this.ledger.begin("overwrite", false, [user]);
+				const what = `${id} of user ${user}, ${versionsBack ?? 0} versions back`;
+				this.runOn(at, what, () => overwrite!(user, id, versionsBack));
+			});
+		// The manual forbids overwrites once a driver has migrations.
+		const isMigrated = [...this.ledger.deployments].some(([, { version }]) => version > 0);
+		const mayOverwrite = overwrite !== undefined && !isMigrated;
+		pickOne(random, [
+			[4, restore],
+			[1, undo],
+			[restoreAt !== undefined ? 4 : 0, restoreInGame],
+			[mayOverwrite ? 5 : 0, overwriting()],
+			[mayOverwrite ? 2 : 0, overwriting(random.integer(1, 4))],
+			[1, () => this.erase(pick(random, USERS), at)],
+		]);
+	}
+
+	private erase(user: number, at: GameServer): void {
+		const epoch = this.ledger.epochOf(user);
+		if (this.random.chance(0.5)) this.ask(`erases user ${user}`, (desk) => desk.erase(user));
+		else this.runOn(at, `erases user ${user}`, () => at.api.erase(user));
+		if (this.ledger.epochOf(user) !== epoch) this.players.forgetReceipts(user);
+	}
+
+	private drawMoment(): number {
+		const { moments, random } = this;
+		if (moments.isEmpty() || random.chance(0.3)) return this.world.cloudTime();
+		return moments[random.integer(math.max(0, moments.size() - 3), moments.size() - 1)];
+	}
+
+	private ask<T>(what: string, call: (desk: Desk) => Result<T>): Result<T> {
+		const office = new Office(this.world);
+		this.world.trace.note(office.machine.name, what);
+		const result = office.ask(call);
+		if (!result.success) this.world.trace.note(office.machine.name, result.error.message);
+		office.machine.run(() => office.open.desk.close());
+		office.machine.crash();
+		return result;
+	}
+
+	/** Yields until `call` returns or its server has ended. */
+	private runOn({ server }: GameServer, what: string, call: () => void): void {
+		if (!server.alive) return;
+		this.world.trace.note(server.name, what);
+		let isDone = false;
+		server.spawn(() => {
+			call();
+			isDone = true;
+		});
+		this.world.waitUntil(() => isDone || !server.alive, 1200);
+	}
+}
