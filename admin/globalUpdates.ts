@@ -1,4 +1,4 @@
-import { isAmong, RawRecord, shapeOf, StoredMessage, updatesOf, withIds } from "../src/internal";
+import { isAmong, RawRecord, shapeOf, StoredMessage, updatesOf, waitingSentIds, withIds } from "../src/internal";
 
 // Messages for ProfileStore's `MessageHandler` and ProfileService's `GlobalUpdates`. All functions are pure.
 
@@ -30,7 +30,7 @@ export function waitingUpdates(record: RawRecord): ReadonlyArray<WaitingUpdate> 
 
 /** Returns the ids of the admin tools' messages that a handler has processed. */
 export function handledIds(record: RawRecord): ReadonlyArray<string> {
-	const waiting = waitingUpdates(record).mapFiltered(({ storedId }) => storedId);
+	const waiting = waitingSentIds(record);
 	return sentIds(record).filter((id) => !waiting.includes(id));
 }
 

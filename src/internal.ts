@@ -47,7 +47,7 @@ export { restore, Restored, standInFor, withDataOf } from "./repair/restore";
 export { Snapshot, snapshotAt } from "./repair/snapshot";
 export { err, ok, Result } from "./result";
 export { sessionTopic, SharedRecord, TIMES } from "./shareWith/format";
-export { isForeign, RawRecord, updatesOf, withWholeLists } from "./shareWith/rawRecord";
+export { isForeign, RawRecord, updatesOf, waitingSentIds, withWholeLists } from "./shareWith/rawRecord";
 export { sharedBackend } from "./shareWith/sharedBackend";
 export { isShared } from "./shareWith/translate";
 export { TAILS_NAME } from "./wal/generation";

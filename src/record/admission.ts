@@ -289,9 +289,8 @@ export function admissionOf(
 			: admission;
 	}
 	const settled = settleDecided(shape.record, facts.decided);
-	const withPurchases = (each: StoredRecord) => (rules.readsPurchases === true ? withSharedPurchases(each) : each);
 	// If the game set `importLegacy` after this record was created, add the fields that lock the old library out.
-	const record = withLegacyLockout(withPurchases(settled), rules.importLegacy);
+	const record = withLegacyLockout(withSharedPurchases(settled, rules), rules.importLegacy);
 	const { Lock } = record;
 	const owner: Ownership =
 		claim !== undefined && Lock !== undefined ? ownershipOf(Lock, updatedTime, claim) : { verdict: "free" };
@@ -322,7 +321,7 @@ export function admissionOf(
 	if (newestFormat === "outdated" || newestFormat === "mismatch")
 		return { keep: newestFormat, stored: names, record };
 	// The logged changes may have granted purchases too. A restore discards their goods, so it must not note their ids.
-	const admitted = anyFormat ? newest : withPurchases(newest);
+	const admitted = anyFormat ? newest : withSharedPurchases(newest, rules);
 	return { record: admitted, from: "record", isSettled: settled !== shape.record, took };
 }
 

@@ -9,6 +9,7 @@ import { withAllIds } from "../record/transactionIds";
 import { StoredMeta, StoredRecord } from "../record/types";
 import { AttemptFacts, AttemptResult } from "../recovery/request";
 import { ok, Result } from "../result";
+import { waitingSentIds } from "../shareWith/rawRecord";
 import { invariant } from "../util/diagnostics/invariant";
 import { Operation } from "../util/threads/operation";
 import { withTagsOf } from "./metaTags";
@@ -54,7 +55,8 @@ type Decision =
 export function withDataOf({ record: earlier, info }: Snapshot, current: StoredRecord, id: string): StoredRecord {
 	const { Meta: now } = withoutIncluded(current, { ...earlier.Meta, writtenAt: info.updatedTime });
 	const { Inbox = [], MessageIds = [], RestoreIds = [], TransactionIds = [], Turn } = now;
-	const waiting = Inbox.map(({ Id }) => Id);
+	// The admin CLI may have moved a message from the inbox to the handlers' queue.
+	const waiting = [...Inbox.map(({ Id }) => Id), ...waitingSentIds(current)];
 	const lacking = (earlier.Meta.Inbox ?? []).filter((each) => !isKept(each) && !isAmong(each.Id, waiting));
 	const lackingIds = lacking.map(({ Id }) => Id);
 	// After an erasure or an overwrite, the record may lack the ids of what the earlier data includes.

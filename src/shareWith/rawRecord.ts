@@ -19,6 +19,12 @@ export function updatesOf(record: RawRecord): GlobalUpdates {
 	return record.GlobalUpdates ?? [0, []];
 }
 
+/** Returns the ids of the admin tools' messages that still wait for a handler. */
+export function waitingSentIds(record: RawRecord): ReadonlyArray<string> {
+	const waits = (update: number): boolean => updatesOf(record)[1].some(([each]) => each === update);
+	return (record.CKSent ?? []).mapFiltered(([id, update]) => (waits(update) ? id : undefined));
+}
+
 /** Merges into `updates` the entries of `stored` that were added or changed since `seen` was read. */
 export function withPostedSince(updates: GlobalUpdates, seen: GlobalUpdates, stored: GlobalUpdates): GlobalUpdates {
 	const versions = new Map(seen[1].map(([id, version]) => [id, version]));

@@ -11,7 +11,12 @@ export const lifetimes: ReadonlyArray<RuleMutant> = [
 		rules: ["9.14"],
 		scriptedOnly: NEEDS_A_LIFE,
 		isForLifetimes: true,
-		breaks: writesRecord((wanted) => ({ ...wanted, Meta: { ...wanted.Meta, Returned: undefined } })),
+		breaks: (load) => {
+			const earlier = load("src/record/inbox/earlierData") as Writable<
+				typeof import("../../src/record/inbox/earlierData")
+			>;
+			earlier.returnedAfter = () => undefined;
+		},
 	},
 	{
 		name: "of the messages that are applied together, the older ids are forgotten at once",
@@ -48,11 +53,11 @@ export const lifetimes: ReadonlyArray<RuleMutant> = [
 			>;
 			const { withSharedPurchases } = purchases;
 			let lastLock: object | undefined;
-			purchases.withSharedPurchases = (record) => {
+			purchases.withSharedPurchases = (record, rules) => {
 				// The record with the logged changes has the same table as its lock.
 				const isRecovered = record.Lock !== undefined && record.Lock === lastLock;
 				lastLock = record.Lock;
-				return isRecovered ? record : withSharedPurchases(record);
+				return isRecovered ? record : withSharedPurchases(record, rules);
 			};
 		},
 	},

@@ -1,6 +1,6 @@
 import { StoredMeta, StoredRecord } from "../types";
 import { withoutMessages } from "./inbox";
-import { isAmong } from "./messageIds";
+import { isAmong, withIds } from "./messageIds";
 
 /** What an earlier version or a view of a record knows about messages. */
 export interface EarlierMessages extends Pick<StoredMeta, "Inbox" | "MessageIds"> {
@@ -12,16 +12,19 @@ export interface EarlierMessages extends Pick<StoredMeta, "Inbox" | "MessageIds"
  * Removes the waiting messages that `earlier` has already applied. Use this in every write that stores its data, or
  * they would be applied twice (rule 9.14). Pure.
  *
- * `MessageIds` forgets ids, so it is not enough for a message that a restore has put back. If such a message had
- * arrived before `earlier` was written, and does not wait there, it was applied. The time in its id cannot show that,
- * because a message may be stored long after it got its id.
+ * `MessageIds` forgets old ids, so it is not enough for a message that a restore has put back. Such a message was
+ * applied if it had arrived before `earlier` was written, does not wait there, and is old enough to be forgotten. Its
+ * age alone would not show that, because a message may be stored long after it got its id.
  */
 export function withoutIncluded(record: StoredRecord, earlier: EarlierMessages): StoredRecord {
 	const { Inbox = [], Returned } = record.Meta;
 	const { MessageIds = [], writtenAt = -math.huge } = earlier;
 	const waited = (earlier.Inbox ?? []).map(({ Id }) => Id);
-	const isIncluded = (id: string): boolean =>
-		isAmong(id, MessageIds) || ((Returned?.[id] ?? math.huge) < writtenAt && !isAmong(id, waited));
+	const isForgotten = (id: string): boolean =>
+		(Returned?.[id] ?? math.huge) < writtenAt &&
+		!isAmong(id, waited) &&
+		!withIds([id, ...MessageIds], []).includes(id);
+	const isIncluded = (id: string): boolean => isAmong(id, MessageIds) || isForgotten(id);
 	return withoutMessages(record, Inbox.map(({ Id }) => Id).filter(isIncluded));
 }
 

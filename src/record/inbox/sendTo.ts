@@ -7,6 +7,7 @@ import { Admitted, admissionOf, Obstacle, RecordRules } from "../admission";
 import { compareMigrations } from "../migrations";
 import { Claim } from "../ownership";
 import { shapeOf } from "../shape";
+import { withSharedPurchases } from "../sharedPurchases";
 import { StoredMessage, StoredRecord } from "../types";
 import { DeliveryResult, withDelivered, withInbox, withOne } from "./inbox";
 import { isAmong } from "./messageIds";
@@ -89,7 +90,7 @@ export function sendTo(value: unknown, updatedTime: number | undefined, request:
 	// An existing record accepts messages even while it is locked or in a commit.
 	const admission: Admitted | Obstacle =
 		shape.kind === "record"
-			? { record: shape.record, from: "record", isSettled: false }
+			? { record: withSharedPurchases(shape.record, request), from: "record", isSettled: false }
 			: (admissionOf(value, updatedTime, request, { claim, elsewhere, keyInfo }) as Admitted | Obstacle);
 	if (admission.keep !== undefined) return admission;
 	// Apply the waiting messages first to make room. Nothing else empties the inbox while the player is offline.

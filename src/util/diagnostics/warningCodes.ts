@@ -699,8 +699,8 @@ const DROP_IN = {
 	 * crash can split a transfer that changes only a field of such an item, such as a stack's count. Items with a
 	 * metatable, `math.huge`, NaN or number keys are slow to scan if they change or move often, or hold a buffer. So is
 	 * any item with a value that cannot be stored.
-	 * @fix Use `TradeAsync` for such transfers, or replace the item's table instead of changing it. Or keep such
-	 * values out of items, store less, or allow longer frames with
+	 * @fix Use `TradeAsync` for such transfers, or replace the item's table instead of changing it. Or keep
+	 * metatables, `math.huge`, NaN and number keys out of items, store less, or allow longer frames with
 	 * [`SCAN_FRAME_SECONDS`](from-profilestore.md#what-differs).
 	 */
 	slow_scan: "warning",

@@ -134,6 +134,16 @@ export = () => {
 			));
 	});
 
+	it("rule 9.14: an undo keeps a message that a restore has put back, if it was erased and never applied", () =>
+		withTicket((ticket) => {
+			const waits = ticket.send(500);
+			ticket.office.ask((desk) => desk.erase(USER)).unwrap();
+			ticket.hourAfter(() => ticket.visit());
+			ticket.restore(waits);
+			ticket.office.ask((desk) => desk.undo(USER)).unwrap();
+			same(ticket.visit(), 500, "coins");
+		}));
+
 	describe("rule 9.14: a restore keeps a waiting message that arrived after its version, although its id is older", () => {
 		for (const isPutBack of [false, true]) {
 			it(isPutBack ? "also if an earlier restore has put it back" : "if it has waited ever since", () =>

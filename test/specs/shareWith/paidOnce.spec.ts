@@ -1,11 +1,14 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
+import { receipts } from "../../../src/receipts/receipts";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { withTagsOf } from "../../../src/repair/metaTags";
 import { Library } from "../../simulation/fleet/games";
 import { GIFT, Session } from "../../simulation/lifetimes/api";
 import { GameServer, startGameServer } from "../../simulation/lifetimes/gameServer";
 import { Office } from "../admin/office";
-import { same } from "../assertions";
+import { same, textOf } from "../assertions";
+import { KEY, playWith, recordOf, STORE } from "../game";
 import { boot } from "../host";
 import { LIBRARIES } from "./scene";
 
@@ -70,6 +73,51 @@ class MixedGame {
 }
 
 export = () => {
+	it("a restore merges ProfileService's purchase ids in the form that the game keeps them", () => {
+		const tagged = (ProfilePurchaseIds: unknown) => ({
+			...recordOf(0),
+			MetaData: { MetaTags: { ProfilePurchaseIds } },
+		});
+		const cases: Array<{ earlier?: object; current?: object; merged?: object }> = [
+			{ earlier: ["a", "b"], current: ["b", 5, { id: "c" }], merged: ["a", "b", 5, { id: "c" }] },
+			{ earlier: { a: true }, current: { b: 7 }, merged: { a: true, b: 7 } },
+			{ earlier: ["a"], current: { b: true }, merged: { b: true } },
+			{ earlier: ["a"], merged: ["a"] },
+			{ current: ["b"], merged: ["b"] },
+			{},
+		];
+		for (const { earlier, current, merged } of cases)
+			same(textOf(withTagsOf(tagged(earlier), tagged(current))), textOf(tagged(merged)), "the record");
+	});
+
+	it("rule S35: a purchase is not granted again after a message to its offline buyer has removed its id", () => {
+		playWith({ attach: false, driver: { shareWith: "ProfileStore" } }, (lobby, world) => {
+			const Data = { coins: 0, PurchaseIdCache: ["gem"] };
+			world.store(STORE).set(KEY, { Data, MetaData: { SessionLoadCount: 1 }, GlobalUpdates: [0, []] });
+			const reset = lobby.run(() => lobby.driver.message("reset", ({ coins }) => ({ coins })));
+			lobby.attach();
+			same(lobby.run(() => reset.send(KEY, undefined)).unwrap(), "applied", "the message");
+			const { player, profile } = lobby.join();
+			const process = lobby.run(() => receipts(lobby.driver, { 5: ({ coins }) => ({ coins: coins + 1 }) }));
+			lobby.run(() => process({ PlayerId: player.UserId, ProductId: 5, PurchaseId: "gem" } as ReceiptInfo));
+			same(profile.data.coins, 0, "coins");
+		});
+	});
+
+	it("a restore does not put back a message that now waits for a handler instead", () => {
+		simulate({}, (world) => {
+			const mixed = new MixedGame(world, "ProfileStore");
+			mixed.on("dropIn", (at) => mixed.join(at));
+			mixed.office.ask((desk) => desk.send(USER, GIFT, "gift", "order")).unwrap();
+			world.wait(HOUR);
+			const waits = world.cloudTime();
+			world.wait(1);
+			mixed.office.ask((desk) => desk.sendToHandler(USER, GIFT, { Type: "gift" }, "order")).unwrap();
+			const { waiting, forHandler } = mixed.office.ask((desk) => desk.restore(USER, waits)).unwrap();
+			same(`${waiting} ${forHandler?.size()}`, "nil 1", "what waits for a driver and for a handler");
+		});
+	});
+
 	for (const library of LIBRARIES) {
 		const play = (body: (mixed: MixedGame, world: World) => void): void => {
 			simulate({}, (world) => body(new MixedGame(world, library), world));
