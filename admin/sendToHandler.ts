@@ -37,11 +37,16 @@ interface Decision {
 	readonly refusal?: readonly [kind: "invalid_record" | "inbox_full" | "busy", why: string];
 }
 
-/** Why a record that a driver has imported gets no message for a handler. Only a drop-in would ever read it. */
-const IMPORTED =
-	"a DataDriver has imported or created the record, and reads no messages for handlers. Send it with --to driver, " +
-	"under the same id. If your game has gone back to Baton's ProfileStore or ProfileService, add --even-if-imported " +
-	"(the option evenIfImported)";
+/** Says why a record that a driver has imported gets no message for a handler. Only a drop-in would ever read it. */
+function importedText(isWaiting: boolean): string {
+	const fix = isWaiting
+		? "The same id was already sent with --to driver and waits there, so nothing more is needed"
+		: "Send it with --to driver, under the same id";
+	return (
+		`a DataDriver has imported or created the record, and reads no messages for handlers. ${fix}. Only if your ` +
+		"game has gone back to Baton's ProfileStore or ProfileService, add --even-if-imported (the option evenIfImported)"
+	);
+}
 
 /** The send's transform. Idempotent, because the record remembers the id. Pure. */
 function decide(value: unknown, message: StoredMessage, evenIfImported: boolean): Decision {
@@ -62,10 +67,11 @@ function decide(value: unknown, message: StoredMessage, evenIfImported: boolean)
 	const isSame = (id: string): boolean => isAmong(id, [message.Id]);
 	const knownAs = [...sentIds(record), ...(Meta?.MessageIds ?? [])].find(isSame);
 	if (knownAs !== undefined) return reopened !== undefined ? { write: reopened } : { knownAs };
+	const isWaiting = Meta?.Inbox?.some(({ Id }) => isSame(Id)) === true;
 	if (recordIn(value) !== undefined && !isShared(value) && !evenIfImported)
-		return { refusal: ["invalid_record", IMPORTED] };
+		return { refusal: ["invalid_record", importedText(isWaiting)] };
 	// A message sent to a driver by mistake can be redirected, unless a session may have applied it in memory.
-	if (Lock !== undefined && Meta?.Inbox?.some(({ Id }) => isSame(Id)) === true) {
+	if (Lock !== undefined && isWaiting) {
 		const why = `a message with this id is waiting for a DataDriver, and server ${Lock.JobId} holds the session lock. Send it again once the player has left`;
 		return { refusal: ["busy", why] };
 	}

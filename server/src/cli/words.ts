@@ -196,7 +196,7 @@ export function takenBackWords(ids: ReadonlyArray<string>): Lines {
 /** Lists the messages that the player still gets after a restore. */
 export function stillWaitingWords({ waiting = [], forHandler }: StillWaiting): Lines {
 	const lines = capped([...waitingWords(waiting, Date.now()), ...handlerWords({ forHandler })], PREVIEW_LINES);
-	return lines.length === 0 ? [] : ["A restore does not remove messages, so the player still gets these.", ...lines];
+	return lines.length === 0 ? [] : ["Some messages stay in the record. The player still gets these.", ...lines];
 }
 
 /** Returns a label if messages wait after a restore, for counting a bulk run's rows. */

@@ -35,7 +35,7 @@ test("two runs pay a list of imported and unimported players once each, and a th
 		assert.match(await send("driver"), /^27 failed; 27 done\.$/m);
 		const second = await send("handler");
 		assert.match(second, /^27 done; 27 failed\.$/m);
-		assert.match(second, /row 2, 2: failed.*--to driver.*--even-if-imported/);
+		assert.match(second, /row 2, 2: failed.*nothing more is needed.*--even-if-imported/);
 		assert.match(await send("driver"), /^54 repeated\.$/m);
 		for (const id of ids)
 			assert.deepEqual(await waitingFor(scene, id), id % 2 === 0 ? [1, 0] : [0, 1], `user ${id}`);
