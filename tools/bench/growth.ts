@@ -59,7 +59,7 @@ export function judgeComparison(rows: ReadonlyArray<Timed>): Measured {
 export function judgeOddItems(rows: ReadonlyArray<Timed>): Measured {
 	return {
 		lines: [
-			["Each pet has", "µs per pet: plain / such", "Ratio"],
+			["Each pet has", "µs per pet: plain / converted", "Ratio"],
 			...rows.map((row) => [row.title, ...cellsOf(row)]),
 		],
 		figures: rows.map((row) => ({

@@ -105,7 +105,7 @@ export class Ledger {
 		const isUnread = (action: Action, user: number): boolean => {
 			const isWaiting =
 				!readsUpdates && user === recipientOf(action) && !action.isOnDriver && timesIn(user, action.id) === 0;
-			if (isWaiting) this.exempt(EXEMPTIONS.unreadUpdate);
+			if (isWaiting) this.exempt(action.id, EXEMPTIONS.unreadUpdate);
 			return isWaiting;
 		};
 		for (const [user, { owed, stored }] of this.accounts) {
@@ -144,8 +144,10 @@ export class Ledger {
 		account.stored = after;
 		this.writes += 1;
 		const added = [...after.tags].mapFiltered(([id]) => (before.tags.has(id) ? undefined : id)).sort();
+		const lost = [...before.tags].mapFiltered(([id]) => (after.tags.has(id) ? undefined : id)).sort();
+		const loses = lost.isEmpty() ? "" : `, loses [${lost.join()}]`;
 		const change =
-			record === undefined ? "is removed" : `gains [${added.join()}], waiting [${after.waiting.join()}]`;
+			record === undefined ? "is removed" : `gains [${added.join()}]${loses}, waiting [${after.waiting.join()}]`;
 		this.findings.world.trace.note("store", `${keyOf(user)} by ${writer} ${change}`);
 		const isOverwrite = added.some((id) => this.openOverwrites.delete(id));
 		const isRestore = after.restoreId !== undefined && !this.restores.has(after.restoreId);
@@ -160,7 +162,7 @@ export class Ledger {
 			account.kept.clear();
 			account.owed.clear();
 		} else {
-			for (const [id] of before.tags) if (!after.tags.has(id)) this.broken(user, id, `is removed by ${writer}`);
+			for (const id of lost) this.broken(user, id, `is removed by ${writer}`);
 		}
 		account.hasReusedIds ||= after.lastUpdate < before.lastUpdate;
 		for (const [id] of after.tags) {
@@ -188,7 +190,7 @@ export class Ledger {
 			if (after.tags.has(id)) this.findings.count("a waiting message that the restored data includes");
 			const fate = fateOf(this.actions.get(id)!, replacement, this.accounts.get(user)!);
 			if (fate === "dropped") this.broken(user, id, "is dropped while it waits");
-			else if (fate !== "kept" && fate !== "rolled back") this.exempt(fate);
+			else if (fate !== "kept" && fate !== "rolled back") this.exempt(id, fate);
 		}
 		for (const id of after.waiting)
 			if (!before.waiting.includes(id)) this.findings.count("a message that waits again");
@@ -202,14 +204,15 @@ export class Ledger {
 			if (times === 1) continue;
 			const excuse = this.actions.get(id)?.mayRepeat;
 			if (excuse === undefined) this.broken(user, id, `is applied ${times} times in ${where}`);
-			else if (!this.reported.has(id)) this.exempt(excuse);
-			this.reported.add(id);
+			else this.exempt(id, excuse);
 		}
 		if (sum !== total) this.broken(user, "the total", `is ${total} beside ${sum} tags in ${where}`);
 	}
 
-	private exempt(why: string): void {
-		this.findings.count(EXEMPTED + why);
+	/** Counts an exemption once for each action. */
+	private exempt(id: string, why: string): void {
+		if (!this.reported.has(`${id} ${why}`)) this.findings.count(EXEMPTED + why);
+		this.reported.add(`${id} ${why}`);
 	}
 
 	/** Reports the first problem with each action. */

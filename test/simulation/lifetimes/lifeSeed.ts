@@ -65,12 +65,14 @@ class Life {
 		const { random, world } = this;
 		const hasOperator = random.chance(0.65);
 		let deployment: Deployment | undefined;
-		for (const _ of $range(1, random.integer(3, 7))) {
+		for (const number of $range(1, random.integer(3, 7))) {
+			world.trace.note("game", `deployment ${number} begins`);
 			deployment = drawDeployment(random, library, deployment);
 			this.playDeployment(deployment, hasOperator);
 			world.wait(this.running().isEmpty() ? pick(random, GAPS) : pick(random, [2, 22, 90]));
 		}
 		for (const each of this.running()) this.stop(each, random.chance(0.5));
+		world.trace.note("game", "the last visits begin");
 		this.finish(deployment!);
 	}
 

@@ -50,9 +50,7 @@ export class Operator {
 		const { restoreAt, overwrite } = at.api;
 		const moment = this.drawMoment();
 		const restoring = (unixSeconds: number) =>
-			forAll((user) =>
-				this.ask(`restores user ${user} to ${unixSeconds}`, (desk) => desk.restore(user, unixSeconds)),
-			);
+			forAll((user) => this.ask(this.restoreText(user, unixSeconds), (desk) => desk.restore(user, unixSeconds)));
 		const undo = forAll((user) => this.ask(`undoes the restore of user ${user}`, (desk) => desk.undo(user)));
 		// An operator may find that they have chosen the wrong time.
 		const restore = (): void => {
@@ -60,7 +58,7 @@ export class Operator {
 			if (random.chance(0.6)) pick(random, [undo, undo, restoring(this.drawMoment())])();
 		};
 		const restoreInGame = forAll((user) =>
-			this.runOn(at, `restores user ${user} to ${moment}`, () => restoreAt!(user, moment)),
+			this.runOn(at, this.restoreText(user, moment), () => restoreAt!(user, moment)),
 		);
 		const overwriting = (versionsBack?: number) =>
 			forAll((user) => {
@@ -86,6 +84,11 @@ export class Operator {
 		if (this.random.chance(0.5)) this.ask(`erases user ${user}`, (desk) => desk.erase(user));
 		else this.runOn(at, `erases user ${user}`, () => at.api.erase(user));
 		if (this.ledger.epochOf(user) !== epoch) this.players.forgetReceipts(user);
+	}
+
+	/** Describes a restore, with its target on the trace's clock. */
+	private restoreText(user: number, unixSeconds: number): string {
+		return "restores user %d to %.3f".format(user, unixSeconds - this.world.cloudTime() + this.world.now());
 	}
 
 	private drawMoment(): number {

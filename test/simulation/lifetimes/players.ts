@@ -131,7 +131,7 @@ export class Players {
 	): Action {
 		const epochs = visits.map(({ epoch }) => epoch);
 		const action = this.ledger.begin(kind, at.deployment.kind === "driver", users, epochs);
-		this.note(at, `${action.id} of user ${users.join(" and ")} begins`);
+		this.note(at, `${action.id} ${kind === "send" ? "to" : "of"} user ${users.join(" and ")} begins`);
 		return action;
 	}
 
