@@ -88,6 +88,11 @@ export class Ledger {
 		});
 	}
 
+	/** Returns the messages that wait in a user's record. */
+	public waitingFor(user: number): Array<Action> {
+		return this.accounts.get(user)!.stored.waiting.map((id) => this.actions.get(id)!);
+	}
+
 	public expectationOf(user: number): Expectation {
 		const { epoch, kept } = this.accounts.get(user)!;
 		return { epoch, kept: [...kept] };

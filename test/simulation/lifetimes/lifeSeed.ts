@@ -210,8 +210,9 @@ export function playLife(seed: number, boot: Boot): SeedReport {
 		maxSeconds: 3000 * DAY_SECONDS,
 		switches: FOR_ORIGINALS,
 	});
-	// The originals throw this at each save of a key that was erased under them.
-	world.expectThreadErrors.push("attempt to index nil with 'ActiveSession'");
+	// The originals throw these at each save of a key that was erased under them.
+	for (const field of ["ActiveSession", "LastUpdate"])
+		world.expectThreadErrors.push(`attempt to index nil with '${field}'`);
 	const findings = new Findings(world);
 	const ledger = new Ledger(findings);
 	const isCalm = random.chance(0.15);

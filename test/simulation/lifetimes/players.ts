@@ -159,7 +159,9 @@ export class Players {
 		if (kind !== "driver" && receipt.hasMetDriver) return;
 		if (kind === "driver" && !action.isOnDriver) {
 			this.findings.count("a receipt that moves on to a driver");
-			if (isLastRelease) action.mayRepeat = EXEMPTIONS.oldReceipt;
+			// That grant takes its purchase id for an earlier try of its own write, and so leaves applied messages waiting.
+			const affected = isLastRelease ? [action, ...this.ledger.waitingFor(action.users[0])] : [];
+			for (const each of affected) each.mayRepeat ??= EXEMPTIONS.oldReceipt;
 		}
 		receipt.hasMetDriver = kind === "driver";
 		if (!session!.buy(action.id)) return;
