@@ -14,6 +14,8 @@ export class ActionResults {
 	/** The first failure of each check. */
 	public readonly failedChecks = new Array<Violation>();
 	public readonly errors = new Map<string, ActionErrors>();
+	/** The errors with which `trigger` has ended actions whose target was missing. */
+	public readonly absences = new Set<string>();
 	private readonly names = new WeakMap<thread, string>();
 
 	/** Call it from the thread that runs the action `name`. */
@@ -23,6 +25,12 @@ export class ActionResults {
 
 	public failCheck(failed: Violation): void {
 		if (!this.failedChecks.some(({ text }) => text === failed.text)) this.failedChecks.push(failed);
+	}
+
+	/** Returns true for an error that the kit has thrown only to end an action. `coroutine.wrap` may have prefixed it. */
+	public isEnding(cause: unknown): boolean {
+		if (cause === CHECK_FAILED) return true;
+		return typeIs(cause, "string") && [...this.absences].some((text) => cause.sub(-text.size()) === text);
 	}
 
 	/** Counts an error if it has ended an action. */

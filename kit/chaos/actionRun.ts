@@ -52,8 +52,9 @@ export class ActionRun {
 		this.noteStep(user, call, `sends ${call}`);
 	}
 
-	public noteTrigger(user: User, target: string | Instance): void {
-		const step = `triggers ${typeIs(target, "Instance") ? target.GetFullName().gsub("%.", "/")[0] : target}`;
+	public noteTrigger(user: User, target: string | Instance, value: unknown): void {
+		const name = typeIs(target, "Instance") ? target.GetFullName().gsub("%.", "/")[0] : target;
+		const step = value === undefined ? `triggers ${name}` : `triggers ${name}(${show(value)})`;
 		this.noteStep(user, step, step);
 	}
 

@@ -18,6 +18,8 @@ export interface Sender {
 	readonly others: ReadonlyArray<Player>;
 	/** The user ids that the action has picked. Other numbers may equal a user id only by coincidence. */
 	readonly targets: ReadonlySet<number>;
+	/** What `dataOf` returns for the sender. */
+	readonly data?: object;
 }
 
 /** Values of the same type that can take a value's place. */
@@ -26,6 +28,8 @@ interface Related {
 	readonly earlier?: defined;
 	/** What the sender has passed to another remote or argument, such as the id of an item that is in use. */
 	readonly elsewhere?: defined;
+	/** Another id in the same list of the sender's data, such as an item that an honest client never offers. */
+	readonly owned?: defined;
 	/** Another argument of the call, or another entry of the same table. */
 	readonly sibling?: defined;
 }
@@ -123,12 +127,13 @@ function ofType(value: defined, sender: Sender): Array<Alteration> {
 /** Lists what a modified client may send instead of `value`. */
 export function alterationsOf(
 	value: defined,
-	{ earlier, elsewhere, sibling }: Related,
+	{ earlier, elsewhere, owned, sibling }: Related,
 	sender: Sender,
 ): Array<Alteration> {
 	const reused = [
 		plausible("a value of an earlier call", earlier),
 		plausible("a value sent elsewhere", elsewhere),
+		plausible("another of the sender's ids", owned),
 		plausible("one value twice", sibling),
 	];
 	return [

@@ -11,10 +11,14 @@ import { User } from "./users";
  */
 export type DataUse = "loads" | "stores" | "none";
 
+const holds = (text: string, pattern: string): boolean => text.match(pattern)[0] !== undefined;
+
+/** Returns true if a key contains the user's id or name. */
+export function isUsersKey({ id, name }: User, key: string): boolean {
+	return holds(key, `%f[%d]${id}%f[%D]`) || holds(key, `%f[%a]${name}%f[%A]`);
+}
+
 export function dataUseOf({ calls }: Trace, users: ReadonlyArray<User>): DataUse {
-	const holds = (text: string, pattern: string): boolean => text.match(pattern)[0] !== undefined;
-	const isUsersKey = ({ id, name }: User, key: string): boolean =>
-		holds(key, `%f[%d]${id}%f[%D]`) || holds(key, `%f[%a]${name}%f[%A]`);
 	// Some libraries give each player a data store, and number its keys. A version, as in `Data_v1`, is no user id.
 	const isUsersStore = ({ id }: User, store: string): boolean => holds(store, `%f[%w]${id}%f[%W]`);
 	const named = new Set<User>();

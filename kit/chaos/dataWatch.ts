@@ -1,6 +1,6 @@
 import { World } from "../cloud/world";
 import { Chaos } from "./chaos";
-import { GameServer } from "./gameServers";
+import { GameServer, isEditing } from "./gameServers";
 import { gainsOf, Transfers, Half, Mover } from "./transfers";
 import { Change, History } from "./history";
 import { Seat, User, Users } from "./users";
@@ -64,10 +64,10 @@ export class DataWatch {
 		return this.stays.some((stay) => stay.seat === seat && stay.history !== undefined);
 	}
 
-	/** Returns a player's current data, or nothing if `dataOf` has none, fails or yields. */
+	/** Returns a player's current data, or nothing if `dataOf` has none, fails, yields or must not be called now. */
 	public dataOf({ on, player }: Seat): object | undefined {
 		const dataOf = (this.modules.get(on) || undefined)?.dataOf;
-		if (dataOf === undefined || this.hasYielded || player.Parent === undefined) return undefined;
+		if (dataOf === undefined || this.hasYielded || player.Parent === undefined || isEditing(on)) return undefined;
 		const [isFine, data] = coroutine.resume(coroutine.create(dataOf), player);
 		return isFine && typeIs(data, "table") ? data : undefined;
 	}
@@ -107,7 +107,7 @@ export class DataWatch {
 
 	private changesOf(stay: Stay, at: number): ReadonlyArray<Change> {
 		const dataOf = this.moduleOf(stay.seat.on)?.dataOf;
-		if (dataOf === undefined || this.hasYielded) return [];
+		if (dataOf === undefined || this.hasYielded || isEditing(stay.seat.on)) return [];
 		let changes: ReadonlyArray<Change> = [];
 		const thread = coroutine.create(() => {
 			const data: unknown = dataOf(stay.seat.player);

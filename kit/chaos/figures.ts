@@ -9,7 +9,10 @@ import { Scene } from "./scene";
 /** The statistics of one game. */
 export interface Figures {
 	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number; readonly errors?: ActionErrors }>;
+	/** The commits between two or more players. */
 	readonly trades: number;
+	/** All other commits. */
+	readonly transactions: number;
 	readonly purchases: number;
 	readonly messages: number;
 	/** Excludes kicks of players who were leaving, and kicks during shutdown. */
@@ -38,9 +41,11 @@ export function figuresOf(scene: Scene, counter: CommitCounter): Figures {
 		const kick = on.server.kicks.find((each) => each.player === player);
 		return kick !== undefined && kick.at < math.min(leftAt, closingAt(world, on.server) ?? math.huge);
 	});
+	const trades = counter.betweenPlayers(users.all);
 	return {
 		actions,
-		trades: counter.trades(),
+		trades,
+		transactions: counter.trades() - trades,
 		purchases: users.orders.filter(({ isGranted }) => isGranted).size(),
 		messages: counter.messages(),
 		kicks: kicked.size(),

@@ -1,5 +1,6 @@
 import { SeededRandom } from "../cloud/random";
 import { Alteration, alterationsOf, Sender } from "./alterations";
+import { idsBeside } from "./idsBeside";
 
 /** A copy of a call's arguments in which one value is altered. */
 export interface Forgery extends Alteration {
@@ -38,7 +39,8 @@ export class Forger {
 				typeIs(value, "table") && depth < MAX_DEPTH ? this.copiesOf(value, path, sender, depth + 1) : [];
 			const sibling = entries.find(([, other]) => other !== value && typeOf(other) === typeOf(value))?.[1];
 			const elsewhere = typeIs(value, "string") ? this.rememberString(path, value, sender) : undefined;
-			const related = { earlier: this.remember(path, value), elsewhere, sibling };
+			const owned = this.otherId(path, value, sender);
+			const related = { earlier: this.remember(path, value), elsewhere, owned, sibling };
 			for (const altered of [...alterationsOf(value, related, sender), ...nested]) {
 				const copy = table.clone(original) as Array<defined>;
 				rawset(copy, key, altered.value);
@@ -46,6 +48,13 @@ export class Forger {
 			}
 		}
 		return copies;
+	}
+
+	/** Returns another id of the list in the sender's data that has `value`, if there is one. */
+	private otherId(path: string, value: defined, { data }: Sender): defined | undefined {
+		if (data === undefined || !(typeIs(value, "string") || typeIs(value, "number"))) return undefined;
+		const ids = idsBeside(value, data);
+		return ids[this.random.fork(`owned ${value} ${path}`).integer(0, ids.size() - 1)];
 	}
 
 	/** Records a string, and returns another that the user has sent. Strings of its length come first, as likely ids. */

@@ -2,6 +2,7 @@ import { SeededRandom } from "../cloud/random";
 import { Chance, pickOne } from "./chances";
 import { GameSize } from "./gameSize";
 import { ActionRun } from "./actionRun";
+import { Rejoins } from "./rejoins";
 import { Scene } from "./scene";
 import { Seat, User } from "./users";
 
@@ -13,6 +14,7 @@ export class RandomPlay {
 	private readonly ambushShare: number;
 	/** The probability that several players perform an action at once. */
 	private readonly rushShare: number;
+	private readonly rejoins: Rejoins;
 
 	public constructor(
 		private readonly scene: Scene,
@@ -27,6 +29,7 @@ export class RandomPlay {
 		}
 		this.ambushShare = size.roughness * 0.4;
 		this.rushShare = random.between(0, 0.4);
+		this.rejoins = new Rejoins(scene, random.fork("rejoins"), size);
 	}
 
 	/** Plays the game. Yields for `size.seconds`. */
@@ -41,6 +44,7 @@ export class RandomPlay {
 			this.happen(this.random.fork(`step ${step}`), tostring(step));
 		}
 		blows.stop();
+		this.rejoins.stop();
 	}
 
 	private happen(random: SeededRandom, id: string): void {
@@ -97,6 +101,9 @@ export class RandomPlay {
 					if (there !== undefined) this.perform(name, other, there, draws);
 				});
 			}
+			this.rejoins.maybeRepeat(user, random.fork("rejoin"), id, (there) =>
+				this.perform(name, user, there, random.fork("draws")),
+			);
 			this.maybeAmbush(seat, random, id);
 		};
 		const chances = new Array<Chance>();

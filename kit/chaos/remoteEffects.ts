@@ -1,4 +1,5 @@
 import { ThreadObserver } from "../cloud/tasks";
+import { isEditing } from "./gameServers";
 import { History } from "./history";
 import { Seat } from "./users";
 
@@ -67,6 +68,11 @@ export class RemoteEffects implements ThreadObserver {
 	private switchTo(call: Call | false): void {
 		const { running, differs } = this;
 		if (call === running) return;
+		if (isEditing((call || (running as Call)).seat.on)) {
+			// An edit has resumed this call's thread. Its effect cannot be read there, so it must not be reported as none.
+			if (call) this.hasChanged.set(call.remote, true);
+			return;
+		}
 		const after = running && differs ? this.dataOf(running.seat) : undefined;
 		if (running && after && differs!(after)) this.hasChanged.set(running.remote, true);
 		const before = call && !this.hasChanged.get(call.remote) ? this.dataOf(call.seat) : undefined;

@@ -5,7 +5,14 @@ import { StepFailure } from "../host/failure.js";
 import { buildGame, type BuiltGame } from "./buildGame.js";
 import { tableText } from "./chaosTable.js";
 import { noDataText, outcomeText, storyText, tallyText, untriedText, warningsText } from "./chaosText.js";
-import { actionErrorsText, healedText, leftOutText, notReachedText, unchangingText } from "./coverageText.js";
+import {
+	actionErrorsText,
+	healedText,
+	leftOutText,
+	notReachedText,
+	requiredText,
+	unchangingText,
+} from "./coverageText.js";
 import { findProject } from "./findProject.js";
 import { Notices } from "./notices.js";
 import { type ChaosOutcome, searchChaos } from "./searchChaos.js";
@@ -20,7 +27,7 @@ npx baton-kit chaos --strict            also fails if a script is stuck in WaitF
 npx baton-kit chaos other.project.json  uses another Rojo project
 npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both summaries`;
 
-const MISSING = `has no module named "chaos", which lists what players do and what must always be true. Create a file such as src/server/chaos.luau:
+const MISSING = `has no module named "chaos", which lists what players do and what must always be true. Name the Rojo project that has it, or create a file such as tests/chaos.luau in a folder that your project syncs and no loader reads:
 
 return {
 	slowCalls = true,
@@ -114,7 +121,7 @@ function report(subject: Subject, { failure, tally }: ChaosOutcome, table: strin
 	const { coverage } = tally;
 	const { strict = false, whole = false } = flags;
 	const notReached = notReachedText(coverage, whole, (line) => game.files.translate(line));
-	print(subject, notices.report());
+	print(subject, notices.report(), requiredText(coverage));
 	if (failure !== undefined) {
 		// No player has acted in a game that does not start.
 		print(subject, failure.happened > 0 ? notReached : "");

@@ -31,6 +31,7 @@ function seconds(list: "waits" | "losses", reduce: (numbers: ReadonlyArray<numbe
 
 const ROWS: ReadonlyArray<Row> = [
 	["Trades that Baton committed", counted(({ trades }) => trades)],
+	["Other transactions", counted(({ transactions = 0 }) => transactions)],
 	["Purchases granted", counted(({ purchases }) => purchases)],
 	["Messages stored", counted(({ messages }) => messages)],
 	["Transfers and trades in the data", felt((all) => sum(all.map(({ gifts }) => gifts)))],

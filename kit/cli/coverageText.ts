@@ -7,10 +7,15 @@ const KINDS: ReadonlyArray<readonly [kind: Entrance["kind"], noun: string, verb:
 	["prompt", "prompt", "used"],
 	["click", "click detector", "clicked"],
 	["touch", "part", "touched"],
+	["tool", "tool", "activated"],
+	["event", "event", "triggered"],
 ];
+/** The nouns of all kinds of entrances, for the last line. */
+const NOUNS = [...KINDS, ["receipt", "receipt handler"] as const];
 /** A list is cut after so many characters, unless the report is whole. */
 const LIST_LENGTH = 400;
 const LINE_LENGTH = 112;
+const TARGETS_SHOWN = 10;
 
 /** Keeps a game's text on one line, and its control characters out of the terminal. */
 function plain(text: string): string {
@@ -44,11 +49,25 @@ function unusedNames(all: ReadonlyArray<Entrance>): Array<string> {
 	return all
 		.filter(({ isUsed }) => !isUsed)
 		.map(({ kind, path }) => {
+			// `trigger` looks into backpacks only for a path that names one.
+			if (path.startsWith("Backpack/")) return path;
 			// Prompts and click detectors usually keep their class's name.
 			let count = kind === "prompt" || kind === "click" ? 2 : 1;
 			while (pathsByEnd.get(endOf(path, count))!.size > 1 && endOf(path, count) !== path) count++;
 			return endOf(path, count);
 		});
+}
+
+/** Lists the names that `trigger` never found, each with the reason. */
+function missingTargetLines(coverage: SearchCoverage, isWhole: boolean): Array<string> {
+	const all = coverage
+		.missingTargets()
+		.map(({ name, absence = "" }) => `        ${plain(name)}: ${plain(absence)}`)
+		.sort();
+	if (all.length === 0) return [];
+	const shown = isWhole ? all : all.slice(0, TARGETS_SHOWN);
+	if (shown.length < all.length) shown.push(`        and ${all.length - shown.length} more, which --whole lists`);
+	return ["    No game had these targets of trigger:", ...shown];
 }
 
 /** Lists the handlers that no player set off and the calls that the kit refused, or returns "" if there are none. */
@@ -70,17 +89,31 @@ export function notReachedText(
 		const names = unusedNames(all);
 		add(`No action ${verb} ${names.length} of ${counted(all.length, noun)} with a handler`, names);
 	}
+	const receipts = coverage.entrances("receipt").flatMap(({ path, isUsed }) => (isUsed ? [] : [path]));
+	add('No purchase reached these receipt handlers. List product ids as "products" in the module "chaos"', receipts);
+	lines.push(...missingTargetLines(coverage, isWhole));
 	return lines.length === 0 ? "" : ["Not reached:", ...lines].join("\n");
 }
 
-/** Returns the clause of the last line that says whether the search left anything out. */
+/** Returns the clause of the last line that counts what the search left out, or else what it reached. */
 export function leftOutText(coverage: SearchCoverage): string {
+	const listed = (counts: ReadonlyArray<readonly [count: number, noun: string]>): string =>
+		counts.flatMap(([count, noun]) => (count > 0 ? [counted(count, noun)] : [])).join(", ");
 	const unused = (kind: Entrance["kind"]): number => coverage.entrances(kind).filter(({ isUsed }) => !isUsed).length;
-	const counts = [
-		...KINDS.map(([kind, noun]) => [unused(kind), noun] as const),
-		[coverage.refusals().length, "refused call"] as const,
-	].flatMap(([count, noun]) => (count > 0 ? [counted(count, noun)] : []));
-	return counts.length === 0 ? "no handler or call was left out" : `left out: ${counts.join(", ")}`;
+	const leftOut = listed([
+		...NOUNS.map(([kind, noun]) => [unused(kind), noun] as const),
+		[coverage.missingTargets().length, "missing target"],
+		[coverage.refusals().length, "refused call"],
+	]);
+	if (leftOut !== "") return `left out: ${leftOut}`;
+	return `reached: ${listed(NOUNS.map(([kind, noun]) => [coverage.entrances(kind).length, noun])) || "0 remotes"}`;
+}
+
+/** Warns of a module that the published game would require too, or returns "". */
+export function requiredText({ isRequiredByGame }: SearchCoverage): string {
+	if (!isRequiredByGame) return "";
+	return `Your game's own scripts require the module "chaos", so whatever it does while loading also happens in your live game.
+Move it to a folder that no loader reads, and change the game only in its function beforeScripts.`;
 }
 
 /** Lists the remotes that never changed their caller's data, or returns "" if there are none. */

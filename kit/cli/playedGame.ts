@@ -23,6 +23,7 @@ export interface ActionErrors {
 export interface Figures {
 	readonly actions: ReadonlyArray<{ readonly name: string; readonly count: number; readonly errors?: ActionErrors }>;
 	readonly trades: number;
+	readonly transactions?: number;
 	readonly purchases: number;
 	readonly messages: number;
 	readonly kicks: number;
@@ -32,9 +33,9 @@ export interface Figures {
 	readonly healedRules?: ReadonlyArray<string>;
 }
 
-/** An instance whose handler a player can set off. */
+/** An instance, event or receipt handler that a player can set off. */
 export interface Entrance {
-	readonly kind: "remote" | "prompt" | "click" | "touch";
+	readonly kind: "remote" | "prompt" | "click" | "touch" | "tool" | "event" | "receipt";
 	/** The same for all its copies, on every server. */
 	readonly key: string;
 	readonly path: string;
@@ -48,10 +49,20 @@ export interface Refusal {
 	readonly line: string;
 }
 
+/** A name or path that an action has passed to `trigger`. */
+export interface Target {
+	readonly name: string;
+	/** Why it never matched anything that a player can use. Undefined if it did. */
+	readonly absence?: string;
+}
+
 /** What a game has reached and missed. See kit/host/luau/coverage.luau. */
 export interface Coverage {
 	readonly entrances: ReadonlyArray<Entrance>;
 	readonly refusals: ReadonlyArray<Refusal>;
+	readonly targets: ReadonlyArray<Target>;
+	/** True if one of the game's scripts has required the module "chaos". */
+	readonly isRequiredByGame: boolean;
 }
 
 /** The shortest game that was found in which a seed breaks a rule of the game. */

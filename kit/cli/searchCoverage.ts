@@ -1,4 +1,4 @@
-import type { ActionErrors, Entrance, PlayedGame, Refusal } from "./playedGame.js";
+import type { ActionErrors, Entrance, PlayedGame, Refusal, Target } from "./playedGame.js";
 
 /** Something that happened in several games, as it was in the one with the lowest `seed`. */
 type Earliest<T> = T & { readonly seed: number };
@@ -8,6 +8,10 @@ export class SearchCoverage {
 	private readonly byKey = new Map<string, Entrance>();
 	private readonly byName = new Map<string, Earliest<Refusal>>();
 	private readonly hasChanged = new Map<string, boolean>();
+	private readonly absentTargets = new Map<string, Earliest<Target>>();
+	private readonly foundTargets = new Set<string>();
+	/** True if one of the game's scripts has required the module "chaos". */
+	public isRequiredByGame = false;
 	public readonly actionErrors = new Map<string, Earliest<ActionErrors>>();
 	/** The seeds of the games in which each rule began to hold although no data was stored. */
 	public readonly healedRules = new Map<string, Array<number>>();
@@ -22,6 +26,12 @@ export class SearchCoverage {
 			if (seed < (this.byName.get(refusal.name)?.seed ?? Infinity))
 				this.byName.set(refusal.name, { ...refusal, seed });
 		}
+		for (const target of coverage?.targets ?? []) {
+			if (target.absence === undefined) this.foundTargets.add(target.name);
+			else if (seed < (this.absentTargets.get(target.name)?.seed ?? Infinity))
+				this.absentTargets.set(target.name, { ...target, seed });
+		}
+		this.isRequiredByGame ||= coverage?.isRequiredByGame === true;
 		for (const { remote, hasChanged } of figures?.effects ?? [])
 			this.hasChanged.set(remote, hasChanged || this.hasChanged.get(remote) === true);
 		for (const { name, errors } of figures?.actions ?? []) {
@@ -34,8 +44,19 @@ export class SearchCoverage {
 			this.healedRules.set(rule, [...(this.healedRules.get(rule) ?? []), seed]);
 	}
 
+	/** Returns the entrances of one kind. Except for remotes, a path counts once, and is used if all its handlers ran. */
 	public entrances(kind: Entrance["kind"]): Array<Entrance> {
-		return [...this.byKey.values()].filter((entrance) => entrance.kind === kind);
+		const all = [...this.byKey.values()].filter((entrance) => entrance.kind === kind);
+		if (kind === "remote") return all;
+		const byPath = new Map<string, Entrance>();
+		for (const entrance of all)
+			if (byPath.get(entrance.path)?.isUsed !== false) byPath.set(entrance.path, entrance);
+		return [...byPath.values()];
+	}
+
+	/** The names that actions have passed to `trigger`, and that no game found. */
+	public missingTargets(): Array<Target> {
+		return [...this.absentTargets.values()].filter(({ name }) => !this.foundTargets.has(name));
 	}
 
 	public refusals(): Array<Refusal> {

@@ -5,6 +5,7 @@ local addCongestion = import("congestion")
 local api = import("api")
 local coverage = import("coverage")
 local encode = import("json")
+local newOpenEdits = import("openEdits")
 local notices = import("notices")
 local servers = import("servers")
 
@@ -33,39 +34,45 @@ end
 local host = import("kitHost")({ task = {} }, 2)
 
 local function bootUnstarted(server: any, options: any, say: (string) -> ()): any
-	return host.boot(server, {
+	local edits = newOpenEdits()
+	local booted = host.boot(server, {
 		services = {},
 		travel = options.travel,
 		stamp = options.stamp,
 		privateServerId = options.privateServerId,
 		onLoaded = options.delayCall and function(module: any, exports: any)
 			addCongestion(module, exports, options.delayCall)
+			edits.watch(module, exports)
 		end,
+		onRequired = coverage.noteRequire,
 		print = say,
 		isExpected = isExpected,
 	})
+	booted.isEditing = edits.isEditing
+	return booted
 end
 
--- Whether the module "chaos" has answers for the engine. Only then is it loaded before the game's scripts, which changes
--- the order in which the game's modules load. If it fails to load here, the first game tells why.
-local function hasAnswers(): boolean
-	local found = false
+-- Whether the module "chaos" has answers for the engine, or `beforeScripts`. Only then is it loaded before the game's
+-- scripts, which changes the order in which the game's modules load. Also returns why it cannot be loaded that early.
+local function loadsFirst(): (boolean, string?)
+	local found, problem = false, `it has not returned after {LOAD_SECONDS} s`
 	local world = World.new()
 	world.expectThreadErrors = { "" }
 	world:run(function()
 		local server = world:startServer()
 		local booted = bootUnstarted(server, {}, function() end)
 		server:spawn(function()
-			local chaos = booted.require("chaos")
-			found = (chaos.services or chaos.classes or chaos.globals) ~= nil
+			local isLoaded, chaos = pcall(booted.require, "chaos")
+			problem = if isLoaded then nil else tostring(chaos)
+			found = isLoaded and (chaos.services or chaos.classes or chaos.globals or chaos.beforeScripts) ~= nil
 		end)
 		booted.start()
 		world:wait(LOAD_SECONDS)
 	end)
-	return found
+	return found, problem
 end
 
-local suppliesAnswers = hasAnswers()
+local isLoadedFirst, earlyLoadProblem = loadsFirst()
 notices.isEnabled = true
 notices.onlyStuck = true
 
@@ -74,11 +81,15 @@ local function boot(server, options)
 	local booted = bootUnstarted(server, options, function(text: string)
 		hostTrace(`{server.name}: {text}`)
 	end)
-	if suppliesAnswers then
+	booted.earlyLoadProblem = earlyLoadProblem
+	if isLoadedFirst then
 		-- Each server's own copy, so that the answers use that server's `game` and `task`.
 		server:spawn(function()
 			local chaos = booted.require("chaos")
 			booted.supply(chaos.services, chaos.classes, chaos.globals)
+			if type(chaos.beforeScripts) == "function" then
+				chaos.beforeScripts()
+			end
 		end)
 	end
 	booted.start()

@@ -1,46 +1,91 @@
 -- Records what one chaos game has reached: the handlers that players can set off, and the calls that the kit refused.
 
 local api = import("api")
+local names = import("names")
+local paths = import("paths")
 local tree = import("tree")
 
 type State = any
--- See `Entrance` and `Refusal` in kit/cli/playedGame.ts.
+-- See `Entrance`, `Refusal` and `Coverage` in kit/cli/playedGame.ts.
 export type Entrance = { kind: string, key: string, path: string, isUsed: boolean }
 export type Refusal = { name: string, line: string }
-type Handler = { state: State, kind: string, line: string }
+export type Target = { name: string, absence: string? }
+export type Coverage = { entrances: { Entrance }, refusals: { Refusal }, targets: { Target }, isRequiredByGame: boolean }
+type Handler = { state: State, kind: string, event: string, line: string }
 
 local coverage = {}
 
--- The kinds of entrances, by the event or callback that a game handles.
-local KINDS: { [string]: string } = {
-	OnServerEvent = "remote",
-	OnServerInvoke = "remote",
-	Triggered = "prompt",
-	PromptTriggered = "prompt",
-	MouseClick = "click",
-	Touched = "touch",
+-- The kinds of entrances, by the class and the event or callback that a game handles.
+local KINDS: { [string]: { [string]: string } } = {
+	BaseRemoteEvent = { OnServerEvent = "remote" },
+	RemoteFunction = { OnServerInvoke = "remote" },
+	ProximityPrompt = {
+		Triggered = "prompt",
+		TriggerEnded = "prompt",
+		PromptButtonHoldBegan = "prompt",
+		PromptButtonHoldEnded = "prompt",
+	},
+	ProximityPromptService = {
+		PromptTriggered = "prompt",
+		PromptTriggerEnded = "prompt",
+		PromptButtonHoldBegan = "prompt",
+		PromptButtonHoldEnded = "prompt",
+	},
+	ClickDetector = { MouseClick = "click" },
+	BasePart = { Touched = "touch" },
+	Humanoid = { Touched = "touch" },
+	Tool = { Activated = "tool" },
+	Player = { Chatted = "event" },
+	MarketplaceService = { PromptGamePassPurchaseFinished = "event" },
 }
-local CLASSES: { [string]: { string } } = {
-	remote = { "BaseRemoteEvent", "RemoteFunction" },
-	prompt = { "ProximityPrompt", "ProximityPromptService" },
-	click = { "ClickDetector" },
-	touch = { "BasePart", "Humanoid" },
-}
-
-local GUID = "%x+%-%x%x%x%x%-%x%x%x%x%-%x%x%x%x%-%x+"
 
 -- Nil outside a search, which then records nothing.
 local handlers: { Handler }? = nil
+local receipts: { Entrance } = {}
 local refusals: { [string]: string } = {}
+-- For each name that was passed to `trigger`: why it found nothing, or false once it has found something.
+local absences: { [string]: string | false } = {}
+local isRequiredByGame = false
 
-local function noteHandler(state: State, name: string, callback: (...any) -> ...any)
-	local kind = KINDS[name]
-	for _, className in CLASSES[kind] or {} do
-		if api.isA(state.className, className) then
+local function noteHandler(state: State, event: string, callback: (...any) -> ...any)
+	for _, className in api.lineage(state.className) do
+		local kind = KINDS[className] and KINDS[className][event]
+		if kind then
 			local source, line = debug.info(callback, "sl")
-			table.insert(handlers, { state = state, kind = kind, line = `{source}:{line}` })
+			table.insert(handlers, { state = state, kind = kind, event = event, line = `{source}:{line}` })
+			state.hasHandler = true
+			state.world.handlesAllPrompts = state.world.handlesAllPrompts or className == "ProximityPromptService"
 		end
 	end
+end
+
+-- Returns the function to call in place of a receipt handler. In a search, that notes whether it runs.
+function coverage.watchReceipts(name: string, decide: any, products: { number }?): any
+	if handlers == nil or type(decide) ~= "function" then
+		return decide
+	end
+	local path = name
+	for index, id in if type(products) == "table" then products else {} do
+		path ..= if index == 1 then ` for {id}` else ` and {id}`
+	end
+	local entrance = { kind = "receipt", key = path, path = path, isUsed = false }
+	table.insert(receipts, entrance)
+	return function(...: any): ...any
+		entrance.isUsed = true
+		return decide(...)
+	end
+end
+
+-- Notes a call of `trigger` with a name or path. `absence` says why that has found nothing to use.
+function coverage.noteTarget(name: string, absence: string?)
+	if absences[name] ~= false then
+		absences[name] = absence or false
+	end
+end
+
+-- Call this whenever a script requires a module.
+function coverage.noteRequire(module: any, from: any)
+	isRequiredByGame = isRequiredByGame or module.Name == "chaos" and not from:IsDescendantOf(module)
 end
 
 local function noteRefusal(name: string)
@@ -54,27 +99,8 @@ end
 
 -- Starts the record of a new game.
 function coverage.start()
-	handlers, refusals = {}, {}
+	handlers, receipts, refusals, absences, isRequiredByGame = {}, {}, {}, {}, false
 	tree.onHandler, api.onRefusal = noteHandler, noteRefusal
-end
-
--- The names from a service down to an instance. One that was removed keeps its last path.
-local function namesOf(state: State): { string }
-	local names, seen = {}, {}
-	while state and state.className ~= "DataModel" and not seen[state] do
-		seen[state] = true
-		-- Flamework gives the remotes of all namespaces one parent, and has the namespace only in an attribute.
-		local id = state.attributes and state.attributes.id
-		local hasNamespace = type(id) == "string" and string.sub(id, -#state.name - 1) == `/{state.name}`
-		table.insert(names, 1, if hasNamespace then id else state.name)
-		state = state.parent or state.formerParent
-	end
-	return names
-end
-
--- Returns true if `ending` is the end of an instance's path, as the report of a search prints it.
-function coverage.hasPathEnding(state: State, ending: string): boolean
-	return string.sub(`/{table.concat(namesOf(state), "/")}`, -#ending - 1) == `/{ending}`
 end
 
 -- Tells apart remotes that have one name and one parent.
@@ -89,22 +115,26 @@ local function rankAmongNamesakes(state: State): number
 	return rank
 end
 
-local function entranceOf(state: State, kind: string, line: string): Entrance?
-	local names = namesOf(state)
-	local path = table.concat(names, "/")
-	if kind == "remote" and #names == 2 and string.find(path, "^ReplicatedStorage/Baton_") then
+local function entranceOf(state: State, handler: Handler): Entrance?
+	local kind, event = handler.kind, handler.event
+	if kind == "event" then
+		return { kind = kind, key = event, path = event, isUsed = state.isUsed == true }
+	end
+	local isRemote = kind == "remote"
+	local path = if isRemote then paths.of(state) else paths.ofCopies(state)
+	if isRemote and path == `ReplicatedStorage/{state.name}` and string.find(state.name, "^Baton_") then
 		return nil
 	end
-	-- Coins and the like come in copies, which count as one if they share their handler, and their path but for GUIDs.
-	local key = `{(string.gsub(path, GUID, ""))} {if kind == "remote" then rankAmongNamesakes(state) else line}`
+	-- Coins and the like come in copies. Using one covers all that share its handler, and its path but for GUIDs.
+	local key = `{kind} {names.withoutGuids(path)} {if isRemote then rankAmongNamesakes(state) else handler.line}`
 	return { kind = kind, key = key, path = path, isUsed = state.isUsed == true }
 end
 
 -- The service's handler stands for all prompts: those that the server still has, and those that were used.
 local function promptsOf(service: State): { State }
 	local prompts = table.clone(service.usedPrompts or {})
-	for _, state in tree.descendants(service.world.root, {}) do
-		if state.className == "ProximityPrompt" and namesOf(state)[1] == "Workspace" then
+	for _, state in tree.descendants(tree.childNamed(service.world.root, "Workspace"), {}) do
+		if state.className == "ProximityPrompt" then
 			table.insert(prompts, state)
 		end
 	end
@@ -112,23 +142,31 @@ local function promptsOf(service: State): { State }
 end
 
 -- Returns what the game since `start` has reached and missed.
-function coverage.finish(): { entrances: { Entrance }, refusals: { Refusal } }
-	local report = { entrances = {}, refusals = {} }
+function coverage.finish(): Coverage
+	local report = { entrances = {}, refusals = {}, targets = {}, isRequiredByGame = isRequiredByGame }
 	local byKey: { [string]: Entrance } = {}
+	local function add(entrance: Entrance?)
+		if entrance and byKey[entrance.key] then
+			byKey[entrance.key].isUsed = byKey[entrance.key].isUsed or entrance.isUsed
+		elseif entrance then
+			byKey[entrance.key] = entrance
+			table.insert(report.entrances, entrance)
+		end
+	end
 	for _, handler in handlers or {} do
 		local isService = handler.state.className == "ProximityPromptService"
 		for _, state in if isService then promptsOf(handler.state) else { handler.state } do
-			local entrance = entranceOf(state, handler.kind, handler.line)
-			if entrance and byKey[entrance.key] then
-				byKey[entrance.key].isUsed = byKey[entrance.key].isUsed or entrance.isUsed
-			elseif entrance then
-				byKey[entrance.key] = entrance
-				table.insert(report.entrances, entrance)
-			end
+			add(entranceOf(state, handler))
 		end
+	end
+	for _, entrance in receipts do
+		add(entrance)
 	end
 	for name, line in refusals do
 		table.insert(report.refusals, { name = name, line = line })
+	end
+	for name, absence in absences do
+		table.insert(report.targets, { name = name, absence = absence or nil })
 	end
 	handlers, tree.onHandler, api.onRefusal = nil, nil, nil
 	return report

@@ -189,6 +189,9 @@ return function(options: Options)
 		if options.onRequire then
 			options.onRequire(loadedBy[coroutine.running() or "the main thread"], module)
 		end
+		if from and model.onRequired then
+			model.onRequired(module, from)
+		end
 		local entry = cache[module]
 		if entry == nil then
 			local under = loading[module]

@@ -1,4 +1,4 @@
--- What Roblox fires when a player uses a prompt or a click detector, or touches a part.
+-- What Roblox fires when a player uses a prompt, a click detector or a tool, touches something, chats, or buys a gamepass.
 
 local api = import("api")
 local define = import("values/define")
@@ -8,6 +8,12 @@ type State = any
 
 -- How long a character stays on a part that it has touched.
 local TOUCH_SECONDS = 0.5
+local USABLE_CLASSES = { "BasePart", "ProximityPrompt", "ClickDetector", "Tool", "Humanoid" }
+-- The events that `trigger` fires by name, with the type and the meaning of its second argument.
+local EVENTS: { [any]: { type: string, meaning: string } } = {
+	Chatted = { type = "string", meaning = "the message" },
+	PromptGamePassPurchaseFinished = { type = "number", meaning = "the id of the gamepass" },
+}
 
 local interactions = {}
 
@@ -21,7 +27,11 @@ end
 -- Moves the character to the instance, since many handlers check the distance.
 local function approach(character: any, instance: any)
 	local holder = if instance:IsA("BasePart") then instance else instance:FindFirstAncestorWhichIsA("PVInstance")
-	if holder and holder.ClassName ~= "Workspace" and not holder:IsDescendantOf(character) then
+	if holder and holder:IsDescendantOf(character) then
+		return
+	elseif instance.Parent:IsA("Attachment") then
+		character:PivotTo(instance.Parent.WorldCFrame)
+	elseif holder and holder.ClassName ~= "Workspace" then
 		character:PivotTo(holder:GetPivot())
 	end
 end
@@ -59,7 +69,12 @@ local function touch(part: any, humanoid: any)
 end
 
 function interactions.isUsable(instance: any): boolean
-	return instance:IsA("ProximityPrompt") or instance:IsA("ClickDetector") or instance:IsA("BasePart")
+	for _, className in USABLE_CLASSES do
+		if api.isA(instance.ClassName, className) then
+			return true
+		end
+	end
+	return false
 end
 
 -- Returns the Humanoid of a player who is alive and has a body, or nil.
@@ -68,27 +83,88 @@ function interactions.humanoidOf(player: any): any
 	return if humanoid and humanoid.Health > 0 and humanoid.RootPart then humanoid else nil
 end
 
+-- If an instance is a tool in a backpack, or a part of one, returns the backpack's player and the tool.
+function interactions.carrierOf(instance: any): (any, any)
+	local tool = if instance.ClassName == "Tool" then instance else instance:FindFirstAncestorOfClass("Tool")
+	local backpack = tool and tool.Parent
+	local player = backpack and backpack.ClassName == "Backpack" and backpack.Parent
+	return if player and player.ClassName == "Player" then player else nil, tool
+end
+
+-- A player reaches only their own tools, and everything else in the Workspace.
+function interactions.isInReach(instance: any, player: any): boolean
+	if instance.ClassName == "Tool" then
+		return interactions.carrierOf(instance) == player or instance.Parent ~= nil and instance.Parent == player.Character
+	end
+	return instance:IsDescendantOf(states[instance].world.game.Workspace)
+end
+
+-- Returns false if the game has disabled a usable instance.
+function interactions.isOn(instance: any): boolean
+	return if instance:IsA("BasePart") then instance.CanTouch
+		elseif instance:IsA("ClickDetector") then instance.MaxActivationDistance > 0
+		elseif instance:IsA("Humanoid") then instance.RootPart ~= nil
+		else instance.Enabled
+end
+
+-- If an instance is a tool in a backpack, or a part of one, lets its player equip that tool.
+function interactions.equip(instance: any)
+	local carrier, tool = interactions.carrierOf(instance)
+	local humanoid = carrier and interactions.humanoidOf(carrier)
+	if humanoid then
+		humanoid:EquipTool(tool)
+	end
+end
+
+function interactions.isEvent(name: any): boolean
+	return EVENTS[name] ~= nil
+end
+
+-- Lets a player chat or buy a gamepass. Throws if `value` has the wrong type for that event.
+function interactions.announce(event: string, player: any, value: any)
+	if type(value) ~= EVENTS[event].type then
+		api.raise(`trigger("{event}", …) needs {EVENTS[event].meaning}, a {EVENTS[event].type}, as its second argument`)
+	elseif event == "Chatted" then
+		fire(player, event, value)
+	else
+		fire(states[player].world.game:GetService("MarketplaceService"), event, player, value, true)
+	end
+end
+
+-- Returns why `trigger` cannot use an instance of this class.
+function interactions.unusableText(instance: any): string
+	return `{instance:GetFullName()} is a {instance.ClassName}. Pass a ProximityPrompt, a ClickDetector, a part or a tool to trigger.`
+end
+
 -- Lets a player use an instance, and returns at once if no honest client could. Yields while a prompt is held.
 function interactions.use(instance: any, player: any)
 	if define.typeof(instance) ~= "Instance" then
 		api.raise(`trigger takes a name, a path or an instance, not {define.typeof(instance)}`)
 	elseif not interactions.isUsable(instance) then
-		api.raise(`{instance:GetFullName()} is a {instance.ClassName}. Pass a ProximityPrompt, a ClickDetector or a part to trigger.`)
+		api.raise(interactions.unusableText(instance))
 	end
-	local isPrompt, isPart = instance:IsA("ProximityPrompt"), instance:IsA("BasePart")
 	local function isPossible(): boolean
-		local isOn = if isPrompt then instance.Enabled elseif isPart then instance.CanTouch else instance.MaxActivationDistance > 0
-		local isInWorld = instance:IsDescendantOf(states[instance].world.game.Workspace)
-		return isOn and isInWorld and interactions.humanoidOf(player) ~= nil
+		return interactions.isOn(instance) and interactions.isInReach(instance, player) and interactions.humanoidOf(player) ~= nil
 	end
 	if not isPossible() then
 		return
+	elseif instance:IsA("Tool") then
+		interactions.equip(instance)
+		-- A handler of `Equipped` may have taken the tool away.
+		if isPossible() and instance.Parent == player.Character then
+			fire(instance, "Activated")
+			tree.fire(states[instance], "Deactivated")
+		end
+		return
 	end
 	approach(player.Character, instance)
-	if isPrompt then
+	local humanoid = interactions.humanoidOf(player)
+	if instance:IsA("ProximityPrompt") then
 		usePrompt(instance, player, isPossible)
-	elseif isPart then
-		touch(instance, interactions.humanoidOf(player))
+	elseif instance:IsA("BasePart") then
+		touch(instance, humanoid)
+	elseif instance:IsA("Humanoid") then
+		fire(instance, "Touched", humanoid.RootPart, instance.RootPart)
 	else
 		fire(instance, "MouseClick", player)
 	end

@@ -1,6 +1,7 @@
 -- The states behind instances: their hierarchy and their events.
 
 local api = import("api")
+local names = import("names")
 local signals = import("signal")
 
 export type State = {
@@ -52,6 +53,17 @@ function tree.descendants(state: State, list: { State }): { State }
 		end
 	end
 	return list
+end
+
+-- Returns the first descendant that `matches` accepts, parents first.
+function tree.firstDescendant(state: State, matches: (State, any) -> boolean, wanted: any): State?
+	for _, child in state.children do
+		local found = if matches(child, wanted) then child else child.children[1] and tree.firstDescendant(child, matches, wanted)
+		if found then
+			return found
+		end
+	end
+	return nil
 end
 
 -- Whether `state` is `ancestor` or below it.
@@ -154,8 +166,11 @@ function tree.setParent(state: State, parent: State?)
 	end
 	local moved = tree.descendants(state, { state })
 	tellAncestors(state.parent, parent, "DescendantRemoving", moved)
-	local before = state.parent
+	local before, wasInGame = state.parent, tree.isInGame(state)
 	state.parent = parent
+	if state.world.names and tree.isInGame(state) ~= wasInGame then
+		names.updateTree(state, not wasInGame)
+	end
 	if parent then
 		table.insert(parent.children, state)
 	end

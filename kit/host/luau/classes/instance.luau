@@ -3,6 +3,7 @@
 local api = import("api")
 local define = import("values/define")
 local instances = import("instances")
+local names = import("names")
 local tree = import("tree")
 
 type State = any
@@ -15,7 +16,9 @@ local Instance = { Archivable = true, Name = {} }
 
 function Instance.Name.set(state: State, name: string)
 	if state.name ~= name then
+		names.update(state, false)
 		state.name = name
+		names.update(state, tree.isInGame(state))
 		tree.announce(state)
 		tree.changed(state, "Name")
 	end
@@ -43,7 +46,11 @@ end
 
 for suffix, matches in { [""] = isNamed, OfClass = isOfClass, WhichIsA = Instance.IsA } do
 	Instance[`FindFirstChild{suffix}`] = function(state: State, wanted: string, recursive: boolean?): any
-		for _, child in if recursive then tree.descendants(state, {}) else state.children do
+		if recursive then
+			local found = tree.firstDescendant(state, matches, wanted)
+			return found and found.proxy
+		end
+		for _, child in state.children do
 			if matches(child, wanted) then
 				return child.proxy
 			end

@@ -1,6 +1,7 @@
 -- Small services. Those that would ask the real Roblox answer as for a new player who owns nothing.
 
 local api = import("api")
+local coverage = import("coverage")
 local define = import("values/define")
 local instances = import("instances")
 local signals = import("signal")
@@ -55,9 +56,16 @@ function MarketplaceService.ReceiptHandlers.get(state: State): { any }
 	state.handlers = state.handlers or {}
 	return state.handlers
 end
+MarketplaceService.ProcessReceipt = {}
+function MarketplaceService.ProcessReceipt.set(state: State, decide: any)
+	instances.store(state, "ProcessReceipt", coverage.watchReceipts("ProcessReceipt", decide))
+end
 function MarketplaceService.BindReceiptHandler(state: State, kind: any, decide: (any) -> any, products: { number }?): any
 	local handlers = state.proxy.ReceiptHandlers
 	local handler = { kind = stored.decode("Enum.ReceiptType", kind) or kind, decide = decide, products = products }
+	if handler.kind == Enum.ReceiptType.DeveloperProduct then
+		handler.decide = coverage.watchReceipts("BindReceiptHandler", decide, products)
+	end
 	table.insert(handlers, handler)
 	return signals.connection(function()
 		table.remove(handlers, table.find(handlers, handler))

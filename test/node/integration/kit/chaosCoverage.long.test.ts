@@ -130,7 +130,7 @@ test("a player uses prompts, click detectors and parts by name, path or instance
 		/does "use": triggers Buy\n.* triggers Workspace\/Button\/ClickDetector in .*\n.* triggers Workspace\/Coin /,
 	);
 	assert.doesNotMatch(run.output, /Not reached|ended with \d/);
-	assert.match(lastLineOf(run), /every rule was kept; no handler or call was left out$/);
+	assert.match(lastLineOf(run), /every rule was kept; reached: 1 prompt, 1 click detector, 1 part$/);
 });
 
 test("a prompt is held for its duration and reaches ProximityPromptService, unless it is disabled", async () => {
@@ -152,11 +152,10 @@ test("a prompt is held for its duration and reaches ProximityPromptService, unle
 test("trigger explains a target that it cannot use", async () => {
 	for (const [target, text] of [
 		['"Sign"', /Workspace\.Sign is a Model\. Pass a ProximityPrompt/],
-		['"Coin"', /Several instances are named "Coin"/],
 		['"Gem"', /the game has no Instance "Gem"/],
 		["nil", /trigger takes a name, a path or an instance, not nil/],
 	] as const) {
-		const main = `${WORLD} make("Model", "Sign", workspace) part("Coin") part("Coin")`;
+		const main = `${WORLD} make("Model", "Sign", workspace)`;
 		const { output } = await searchGame(
 			main,
 			`actions = { use = function(ann) ann:trigger(${target}) end }`,
@@ -208,5 +207,5 @@ test("dataOf reveals the remotes that change nothing, despite passive income and
 		end }, dataOf = function(player) return Data[player] end`,
 	);
 	assert.match(run.output, /never changed their caller's data.*\n {4}Idle, Look, Others\n/);
-	assert.match(lastLineOf(run), /every rule was kept; no handler or call was left out$/);
+	assert.match(lastLineOf(run), /every rule was kept; reached: 7 remotes$/);
 });

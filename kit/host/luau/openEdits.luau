@@ -1,0 +1,29 @@
+-- Lets chaos see whether one of a server's edits is running, through `openDrafts` of src/util/noYield.ts. Older releases
+-- and other libraries have no such list, and no warning about a read during an edit.
+
+export type OpenEdits = { watch: (module: any, exports: any) -> (), isEditing: () -> boolean }
+
+return function(): OpenEdits
+	-- One list for each copy of Baton.
+	local lists: { { any } } = {}
+	local edits = {}
+
+	-- Call this for each module that the server has loaded.
+	function edits.watch(module: any, exports: any)
+		local drafts = module.Name == "noYield" and type(exports) == "table" and rawget(exports, "openDrafts")
+		if drafts then
+			table.insert(lists, drafts)
+		end
+	end
+
+	function edits.isEditing(): boolean
+		for _, drafts in lists do
+			if #drafts > 0 then
+				return true
+			end
+		end
+		return false
+	end
+
+	return edits
+end
