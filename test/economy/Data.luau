@@ -18,7 +18,7 @@ local Data = {
 
 Data.driver = Baton.DataDriver.new({
 	name = "PlayerData",
-	defaults = { coins = 0, potions = 0, tips = 0, pets = {}, hats = {}, claimed = {}, equipped = "", note = "", isNew = true },
+	defaults = { coins = 0, potions = 0, tips = 0, pets = {}, hats = {}, claimed = {}, equipped = "", bound = "", note = "", isNew = true },
 	allOrNothing = true,
 	maxBytes = 100_000,
 })
@@ -36,9 +36,9 @@ function Data.find(data: any, id: unknown): number?
 	return nil
 end
 
--- Removes and returns a pet, unless it is missing or equipped.
+-- Removes and returns a pet, unless it is missing, equipped or bound to its first owner.
 function Data.take(data: any, id: unknown): Pet?
-	local index = Data.find(data, id)
+	local index = id ~= data.bound and Data.find(data, id)
 	return if index and id ~= data.equipped then table.remove(data.pets, index) else nil
 end
 
@@ -68,6 +68,7 @@ Data.driver:observe(function(_: Player, profile: any)
 			for _ = 1, Data.START_PETS do
 				table.insert(data.pets, Data.newPet())
 			end
+			data.bound = data.pets[1].id
 		end
 	end)
 end)

@@ -14,7 +14,7 @@ end
 local function spareIds(data: any): { string }
 	local ids = {}
 	for _, pet in data.pets do
-		if pet.id ~= data.equipped then
+		if pet.id ~= data.equipped and pet.id ~= data.bound then
 			table.insert(ids, pet.id)
 		end
 	end

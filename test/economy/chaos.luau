@@ -57,8 +57,9 @@ return {
 		["amounts are whole and not negative"] = forEveryone(function(data: any): boolean
 			return Data.isCount(data.coins) and Data.isCount(data.potions) and Data.isCount(data.tips)
 		end),
-		["the pets fit, and include the equipped one"] = forEveryone(function(data: any): boolean
-			return #data.pets <= Data.CAPACITY and (data.equipped == "" or Data.find(data, data.equipped) ~= nil)
+		["the pets fit, and include the equipped and the bound one"] = forEveryone(function(data: any): boolean
+			local hasEquipped = data.equipped == "" or Data.find(data, data.equipped) ~= nil
+			return #data.pets <= Data.CAPACITY and hasEquipped and Data.find(data, data.bound) ~= nil
 		end),
 		["no id exists twice"] = function(calm: any)
 			local seen = {}
@@ -78,4 +79,8 @@ return {
 			end
 		end,
 	},
+	dataOf = function(player: Player): any
+		local profile = Data.driver:profileOf(player)
+		return profile and profile.data
+	end,
 }

@@ -4,10 +4,6 @@ local Farm = require(script.Parent.Farm)
 
 local playerData, settings = Farm.playerData, Farm.settings
 
-settings.hasLedger = true
-settings.growSeconds, settings.daySeconds, settings.chestSeconds, settings.idleSeconds = 3, 20, 8, 15
-settings.rebirthPrice = 200
-
 local function entriesOf(data: any, name: string): { any }
 	local entries = {}
 	for _, entry in data.ledger do
@@ -18,13 +14,18 @@ local function entriesOf(data: any, name: string): { any }
 	return entries
 end
 
-playerData:observe(function(_: Player, profile: any)
-	profile:edit(function(data: any)
-		if #entriesOf(data, "start") == 0 then
-			Farm.book(data, "start", 100)
-		end
+local function beforeScripts()
+	settings.hasLedger = true
+	settings.growSeconds, settings.daySeconds, settings.chestSeconds, settings.idleSeconds = 3, 20, 8, 15
+	settings.rebirthPrice = 200
+	playerData:observe(function(_: Player, profile: any)
+		profile:edit(function(data: any)
+			if #entriesOf(data, "start") == 0 then
+				Farm.book(data, "start", 100)
+			end
+		end)
 	end)
-end)
+end
 
 local function forEveryone(holds: (data: any) -> boolean): (calm: any) -> ()
 	return function(calm: any)
@@ -50,7 +51,7 @@ end
 return {
 	slowCalls = true,
 	exploiters = true,
-	globals = {},
+	beforeScripts = beforeScripts,
 	actions = {
 		plant = function(player: any)
 			player:fire("Plant", player:number(1, 3), os.time())

@@ -95,6 +95,7 @@ export const BUGS: Bugs = {
 		"an unfinished quest pays": [[" and quest.isDone", ""]],
 		"a pet is equipped without being owned": [["Data.find(profile.data, id)", 'type(id) == "string"']],
 		"an equipped pet is sold": [[" and id ~= data.equipped then table", " then table"]],
+		"only the client keeps a bound pet from being sold": [["id ~= data.bound and ", ""]],
 		"a trade ignores the capacity": [["#to.pets <= Data.CAPACITY", "true"]],
 		"ownership is checked before the trade": [
 			["local function movePets", "local before = {} local function movePets"],

@@ -49,6 +49,11 @@ export const FARM_BUGS: Bugs = {
 			["os.time() - data.chestAt", "data.chestAt == 0 or time() - data.chestAt"],
 			["data.chestAt = os.time()", "data.chestAt = time()"],
 		],
+		"a cooldown that only the server remembers": [
+			["local mailbox =", "local opened = {} local mailbox ="],
+			["os.time() - data.chestAt", "os.time() - (opened[player.UserId] or 0)"],
+			["data.chestAt = os.time()", "opened[player.UserId] = os.time()"],
+		],
 		"a cooldown that a rejoin ends": [[JOINS, `data.chestAt = 0 ${JOINS}`]],
 		"idle income without its limit": [
 			["math.min(os.time() - data.idleAt, settings.idleSeconds)", "os.time() - data.idleAt"],

@@ -14,6 +14,15 @@ export const CORRECT_GAMES = 200;
 export const FOLDER = fromRoot("build", "planted");
 
 const WITHOUT_OPTIONS = ["slowCalls", "exploiters"].map((option): Edit => [`${option} = true,`, ""]);
+/** Leaves the farm one rule against debt, and no checks. Of two fields with one name, Luau keeps the later. */
+const WITHOUT_BOUNDS: ReadonlyArray<Edit> = [
+	["player:check(not plantedAt", "player:check(true or not plantedAt"],
+	["player:check(not data", "player:check(true or not data"],
+	[
+		"dataOf = Farm.dataOf,",
+		'dataOf = Farm.dataOf, rules = { ["nobody is in debt"] = forEveryone(function(data) return data.coins >= 0 end) },',
+	],
+];
 
 export interface Measurement {
 	/** A key of `PLANTED`. */
@@ -23,15 +32,17 @@ export interface Measurement {
 	readonly firstSeed: number;
 	/** Turns `slowCalls` and `exploiters` off. */
 	readonly isPlain: boolean;
+	/** Replaces the farm's rules with one against debt. */
+	readonly lacksBounds: boolean;
 	readonly print: (text: string) => void;
 }
 
 function search(name: string, edits: ReadonlyArray<Edit>, games: number, measurement: Measurement) {
-	const { game, model, firstSeed, isPlain } = measurement;
+	const { game, model, firstSeed, isPlain, lacksBounds } = measurement;
 	const service = { $path: "src", Baton: { $path: model } };
 	const folder = writeGame(join(FOLDER, game, name.replaceAll(/\W+/g, "-")), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: service },
-		...plant(isPlain ? [...edits, ...WITHOUT_OPTIONS] : edits, game),
+		...plant([...edits, ...(isPlain ? WITHOUT_OPTIONS : []), ...(lacksBounds ? WITHOUT_BOUNDS : [])], game),
 	});
 	return runKitSources("chaos", folder, "--first", String(firstSeed), "--games", String(games), "--whole");
 }
