@@ -28,6 +28,7 @@ jobs:
                     - bench -- --load
                     - bench -- --scans
                     - bench -- --growth
+                    - bench -- --map
                     - bench -- --server
                     - bench -- --server-scale
                     - bench -- --desk

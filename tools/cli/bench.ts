@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { playPaths } from "../bench/paths.ts";
 import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/play.ts";
 import type { Bench } from "../bench/cell.ts";
+import { benchChaosMap } from "../bench/chaosMap.ts";
 import { cpuFigures, cpuLimitsTable } from "../bench/cpuLimits.ts";
 import { benchDesk } from "../bench/desk.ts";
 import { RESULTS_PAGE, writeOrCompare, writeTableTo } from "../bench/document.ts";
@@ -24,6 +25,7 @@ npm run bench -- --write   writes the tables into the docs; without it, a stale 
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; fails beyond its limits; takes --write
 npm run bench -- --growth  times operations at ten times their usual size, scans of unusual items, and edits beside the last release; takes --write
+npm run bench -- --map     times a chaos search without a map and with 5,000 instances; takes --write
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the progress lost
 ${WORKLOADS_USAGE}
@@ -40,6 +42,7 @@ function readArguments() {
 				write: { type: "boolean" },
 				cpu: { type: "boolean" },
 				growth: { type: "boolean" },
+				map: { type: "boolean" },
 				replay: { type: "boolean" },
 				paths: { type: "boolean" },
 				crashes: { type: "string" },
@@ -121,6 +124,8 @@ async function main(): Promise<void> {
 		return report(comparison, "the releases of --growth", write);
 	}
 	const place = await makeTestPlace();
+	if (given.map === true)
+		return report(await step("time chaos searches", benchChaosMap), "the times of --map", write);
 	if (given.desk === true)
 		return report(await step("measure the admin CLI", benchDesk), "the admin CLI's requests", write);
 	if (paths === true) {

@@ -66,7 +66,10 @@ export async function checkDocCode(): Promise<void> {
 		writeFileSync(join(folder, ...PLACE, "names.d.ts"), NAMES);
 		writeFileSync(join(folder, ...PLACE, "modules.d.ts"), MODULES);
 		writeFileSync(join(folder, ...PLACE, "data.ts"), DATA);
-		writeFileSync(join(folder, ...PLACE, "farm.ts"), FARM);
+		// The module "chaos" lies beside the folder `server`.
+		mkdirSync(join(folder, ...PLACE, "..", "server"));
+		writeFileSync(join(folder, ...PLACE, "..", "server", "data.ts"), DATA);
+		writeFileSync(join(folder, ...PLACE, "..", "server", "farm.ts"), FARM);
 		const standalone = singleBlocks("ts").filter(([block]) => block!.page !== WINDOW_PAGE);
 		const programs = [...standalone, ...growingPrograms("ts")];
 		programs.forEach((program, index) => {

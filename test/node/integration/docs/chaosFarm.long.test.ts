@@ -69,8 +69,8 @@ async function typeScriptGame(): Promise<string> {
 	const packed = await packedPackages();
 	await builtModel(packed.folder);
 	const { game } = await makeGame(packed, ["test", "remoteSamples"], {
-		"chaos.ts": chaosSample("ts", "entriesOf"),
-		"farm.ts": `import { DataDriver } from "@rbxts/baton";
+		"tests/chaos.ts": chaosSample("ts", "entriesOf"),
+		"server/farm.ts": `import { DataDriver } from "@rbxts/baton";
 			${chaosSample("ts", "function book")}
 			const defaults = { coins: 0, ledger: [] as FarmData["ledger"], plantedAt: 0, day: 0 };
 			export const playerData = new DataDriver({ name: "PlayerData", defaults });
@@ -83,14 +83,14 @@ async function typeScriptGame(): Promise<string> {
 
 for (const [language, makeFarm, script, module] of [
 	["Luau", luauGame, "src/main.server.luau", "Farm"],
-	["TypeScript", typeScriptGame, "out/main.server.luau", "farm"],
+	["TypeScript", typeScriptGame, "out/server/main.server.luau", "farm"],
 ] as const) {
 	test(`the ${language} farm of docs/chaos.md passes, and each of its rules finds a bug`, async () => {
 		const game = await makeFarm();
 		const search = (handlers: string) =>
 			runKitSources("chaos", writeGame(game, { [script]: handlers }), "--games", "8", "--whole");
 		const correct = await search(handlersOf(module));
-		assert.match(lastLineOf(correct), /every rule was kept; no handler or call was left out$/, correct.output);
+		assert.match(lastLineOf(correct), /every rule was kept; reached: 2 remotes, 1 prompt$/, correct.output);
 		assert.doesNotMatch(correct.output, /never changed|began to hold|ended with \d/);
 		for (const [rule, edit] of Object.entries(BUGS)) {
 			const { output } = await search(handlersOf(module).replace(...edit));

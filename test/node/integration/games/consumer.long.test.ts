@@ -27,7 +27,7 @@ playerData.onReady.connect((_, profile) => {
 const started = `${textOfProgram(growingPrograms("ts").at(-1)!)}export { sellPet };\n`;
 const page = readFileSync(fromRoot("docs", "testing.md"), "utf8");
 const [spec] = blocksOf("docs/testing.md", page);
-const sources = { "started/step1.ts": started, "server/coins.spec.ts": `${spec!.code}\n` };
+const sources = { "started/step1.ts": started, "tests/coins.spec.ts": `${spec!.code}\n` };
 const { game, place } = await makeGame(await packedPackages(), ["test", "consumer"], sources);
 
 test("the packed manifest has no scripts, which would make npm warn", () => {
