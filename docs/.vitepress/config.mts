@@ -21,6 +21,7 @@ const MANUAL = [
 	},
 	{
 		text: "One player",
+		collapsed: true,
 		items: [
 			{ text: "Replication", link: "/replication" },
 			{ text: "Edits in depth", link: "/edits-in-depth" },
@@ -31,6 +32,7 @@ const MANUAL = [
 	},
 	{
 		text: "Many players",
+		collapsed: true,
 		items: [
 			{ text: "Which one to use", link: "/which-one-to-use" },
 			{ text: "A trade window", link: "/trade-window" },
@@ -44,6 +46,7 @@ const MANUAL = [
 	},
 	{
 		text: "Test",
+		collapsed: true,
 		items: [
 			{ text: "The test place", link: "/test-place" },
 			{ text: "Testing your game", link: "/testing" },
@@ -52,6 +55,7 @@ const MANUAL = [
 	},
 	{
 		text: "Switch",
+		collapsed: true,
 		items: [
 			{ text: "From ProfileStore", link: "/from-profilestore" },
 			{ text: "Wrappers and type names", link: "/wrappers" },
@@ -61,6 +65,7 @@ const MANUAL = [
 	},
 	{
 		text: "Operate",
+		collapsed: true,
 		items: [
 			{ text: "Outages", link: "/outages" },
 			{ text: "Exceptions", link: "/exceptions" },
@@ -74,6 +79,7 @@ const MANUAL = [
 	},
 	{
 		text: "Look up",
+		collapsed: true,
 		items: [
 			{ text: "Reference", link: "/reference" },
 			{ text: "Quotas and sizes", link: "/quotas" },
@@ -85,7 +91,7 @@ const MANUAL = [
 			{ text: "Changelog", link: "/changelog" },
 		],
 	},
-	{ text: "For maintainers", items: [{ text: "Internals", link: "/internals/" }] },
+	{ text: "For maintainers", collapsed: true, items: [{ text: "Internals", link: "/internals/" }] },
 ];
 
 const BACK = { text: "Back to the manual", link: "/getting-started" };

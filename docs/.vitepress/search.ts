@@ -26,6 +26,13 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 		},
 	},
 	searchOptions: {
+		// Every word also matches as a prefix, so the "how" and "to" of a question would put the longest sections first.
+		processTerm: (term) =>
+			/^(a|an|and|are|can|do|does|for|how|i|in|is|it|my|of|often|on|s|the|to|what|when|where|why|with)$/i.test(
+				term,
+			)
+				? null
+				: term.toLowerCase(),
 		// Fuzzy matching would find "callback" for "rollback".
 		fuzzy: false,
 		prefix: (term) => !term.startsWith("="),
