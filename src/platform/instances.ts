@@ -49,7 +49,8 @@ const OWN_STAT = "BatonStat";
 function canHold(stat: Instance, value: number | string): boolean {
 	if (stat.IsA("NumberValue")) return typeIs(value, "number");
 	if (stat.IsA("IntValue")) return typeIs(value, "number") && math.abs(value) < 2 ** 63;
-	// Baton's own StringValue must not hold a number, so that scripts can read it as one.
+	// The game's own StringValue may show a number as text. One that Baton has created is replaced by a NumberValue
+	// instead, so that the game's scripts read a number.
 	return stat.IsA("StringValue") && (typeIs(value, "string") || stat.GetAttribute(OWN_STAT) === undefined);
 }
 

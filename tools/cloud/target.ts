@@ -15,7 +15,7 @@ const VARIABLES = {
 	ROBLOX_OPEN_CLOUD_API_KEY:
 		"an Open Cloud API key, made in the Creator Dashboard as docs/internals/live-check.md says",
 	ROBLOX_UNIVERSE_ID: "the id of the experience",
-	ROBLOX_PLACE_ID: "the id of the place that is written over: use one that is for nothing else",
+	ROBLOX_PLACE_ID: "the id of the place that is written over: use one in an experience that is for nothing else",
 };
 
 /**

@@ -35,7 +35,8 @@ local function copy(value: any, filter: Filter, keepsGaps: boolean, open: { [any
 	open[value] = true
 	local result = {}
 	if rawget(value, 1) ~= nil then
-		-- A list's other keys are lost. Made at its full length, it keeps that across a gap.
+		-- A table with an entry at 1 is sent as an array, without its other keys. Allocating the copy at its full length
+		-- makes `#` return that length even if the array has gaps.
 		result = table.create(if keepsGaps then rawlen(value) else 0)
 		for index = 1, rawlen(value) do
 			local item = rawget(value, index)
