@@ -105,14 +105,15 @@ export class DataWarnings {
 		);
 	}
 
-	/** Warns that data was imported without the `migrateImports` option being set. Does not yield. */
+	/** Warns that data is imported without the `migrateImports` option being set. Does not yield. */
 	public importedUnmigrated(): void {
 		warnOnce(
 			this.platform,
 			"import_migrations_unset",
 			`Baton: store "${this.options.name}" imports old data without running its ` +
 				'migrations on it. Set the option "migrateImports" to true if the data needs ' +
-				"them, or to false if importLegacy returns the current format",
+				"them, or to false if importLegacy returns the current format. It can also be " +
+				"the name of the first migration that you have added since the import",
 			{ store: this.options.name },
 		);
 	}

@@ -83,8 +83,15 @@ export function foreignFormat(
 	stored: ReadonlyArray<string>,
 	{ migrationNames: known, options }: Pick<DataGate<object>, "migrationNames" | "options">,
 ): BatonError {
-	if (state === "outdated" && stored.includes(SHARED))
-		return untouched(state, store, key, "is shared with ProfileStore or ProfileService; set the option shareWith");
+	if (state === "outdated" && stored.includes(SHARED)) {
+		// An importer that locks the old library out cannot be combined with `shareWith`.
+		const replaces =
+			formatOf(options.importLegacy)?.keepOut === undefined
+				? ""
+				: ". Replace fromProfileStore with it. The importer's conversion then no longer runs, so move that to fill";
+		const what = `is shared with ProfileStore or ProfileService; set the option shareWith${replaces}`;
+		return untouched(state, store, key, what);
+	}
 	const names = `the record's migrations: [${stored.join(", ")}]; this server's: [${known.join(", ")}]`;
 	const cure =
 		options.hasForeignApi === true

@@ -261,11 +261,19 @@ function recallRestore({ result }: Logged): Report {
 	return doneOf(dated(result as Restored));
 }
 
+const HOUR_MS = 3_600_000;
+
 export function restoring(desk: Desk, { from, abandonTransaction }: Request, [text]: Lines): Action {
 	const time = readTime(text!);
 	if (from !== undefined && RELATIVE_TIME.test(text!)) {
 		throw new UsageError(
 			`${text!} would mean a different time if you ran this again. With --from, write it as ${time.toISOString()}`,
+		);
+	}
+	if (from !== undefined && time.getTime() % HOUR_MS !== 0) {
+		process.emitWarning(
+			`${time.toISOString()} is not a full UTC hour. Only the last version of each hour is kept, so one player can return to before a trade and their partner to after it, which duplicates or destroys what they traded. If these players have traded with each other, restore them to a full hour`,
+			"BatonWarning",
 		);
 	}
 	return {

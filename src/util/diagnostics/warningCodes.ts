@@ -192,8 +192,10 @@ const GAME_CODE = {
 	 */
 	numbers_replaced: "warning",
 	/**
-	 * The driver has `importLegacy` and migrations, and runs none of them on imported data.
-	 * @fix Set [`migrateImports`](importing.md#rules-for-all-conversions).
+	 * The driver has `importLegacy` and migrations, and runs none of them on imported data. Studio warns when the
+	 * driver is created, and a live server at its first import.
+	 * @fix Set [`migrateImports`](importing.md#add-a-migration-later), usually to the first migration that you have added
+	 * since the import.
 	 */
 	import_migrations_unset: "warning",
 	/**
@@ -484,8 +486,10 @@ const MESSAGES = {
 /** Lockless profiles */
 const LOCKLESS = {
 	/**
-	 * DataStores are failing, or a session holds the key. The updates stay queued while this server runs.
-	 * @fix Check [Roblox's status](https://status.roblox.com), and do not `load` lockless keys.
+	 * DataStores are failing, a session holds the key, or a newer server has migrated it. The updates stay queued while
+	 * this server runs. After a migration, they are never stored.
+	 * @fix Check [Roblox's status](https://status.roblox.com), do not `load` lockless keys, and
+	 * [change their format safely](lockless.md#change-the-format).
 	 */
 	flush_failing: "error",
 	/**
