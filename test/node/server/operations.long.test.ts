@@ -117,7 +117,7 @@ for (const kind of databases) {
 			const folder = `${newFile()}.folder`;
 			mkdirSync(folder);
 			const make = async (name: string) =>
-				kind === "sqlite" ? join(folder, `${name}.db`) : (await sharedPostgres()).newDatabase(name);
+				kind === "sqlite" ? join(folder, "baton.db") : (await sharedPostgres()).newDatabase(name);
 			const [live, restored] = [await make("baton"), await make("restored")];
 			const ask = await serve(t, live);
 			await ask("PUT", "/records/s/g/kept", AS_NEW, '{"value":"😀","userIds":[7,8]}');
@@ -125,7 +125,9 @@ for (const kind of databases) {
 			await ask("DELETE", "/records/s/g/gone", { "if-match": etag });
 
 			const section = readFileSync(fromRoot("docs", "record-server.md"), "utf8").split("## Back up")[1]!;
-			const script = [...section.matchAll(/```sh\n([^`]*)```/g)][kind === "sqlite" ? 0 : 1]![1]!;
+			const [backups, ...restores] = [...section.matchAll(/```sh\n([^`]*)```/g)].map((match) => match[1]!);
+			const index = kind === "sqlite" ? 0 : 1;
+			const script = `${backups!.split("\n")[index]!}\n${restores[index]!}`;
 			const command = `"${process.execPath}" --import "${import.meta.resolve("tsx")}" "${MAIN}"`;
 			const env = {
 				PATH: `${postgresPrograms ?? "/bin"}:${process.env.PATH!}`,
