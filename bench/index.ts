@@ -34,9 +34,8 @@ export const rows: ReadonlyArray<Row> = [
 export function columnsOf(part: Row["part"]): ReadonlyArray<string> {
 	if (part === "replay")
 		return ["Baton", "Baton.ProfileStore", "Baton.ProfileService", "ProfileStore", "ProfileService"];
-	return part === "cpu" || part === "busy"
-		? ["Baton", "ProfileStore", "Lapis"]
-		: ["Baton", "ProfileStore", "ProfileService", "Lapis"];
+	if (part === "busy") return ["Baton", "Baton.ProfileStore", "ProfileStore", "Lapis"];
+	return part === "cpu" ? ["Baton", "ProfileStore", "Lapis"] : ["Baton", "ProfileStore", "ProfileService", "Lapis"];
 }
 
 /** At any moment of the libraries' 300 s between two saves. */
@@ -59,7 +58,7 @@ export function play({ part, profile, seed, boot, cpuClock, crashes }: PlayOptio
 	const libraryNames = columnsOf(part);
 	if (part === "shared") return measureSharedKey(seed, libraryNames, emit);
 	const libraries: ReadonlyArray<Library> = [baton, ...peers(boot), profileService(boot)];
-	if (part === "busy") return measureBusy(libraries, boot, cpuClock, emit);
+	if (part === "busy") return measureBusy([baton, dropIns(boot)[0], ...peers(boot)], boot, cpuClock, emit);
 	for (const library of [...libraries, ...dropIns(boot)].filter(({ name }) => libraryNames.includes(name))) {
 		if (part === "cpu") measureCpu(library, cpuClock, emit);
 		else if (part === "replay") measureReplay(library, seed, emit);

@@ -24,11 +24,11 @@ const row = (id: string, title: string): Row => ({ id, part: "busy", title, poin
 
 export const busyRows: ReadonlyArray<Row> = [
 	row("busy-cpu", "CPU, % of a core"),
+	row("busy-frame", "Longest frame, ms"),
 	row("busy-equal", "CPU, relative to ProfileStore"),
 	row("busy-range", "Range of those ratios"),
 	row("busy-times", "CPU, relative to ProfileStore without replication"),
 	row("busy-garbage", "Garbage, KB a second"),
-	row("busy-frame", "Longest frame, ms"),
 	row("busy-edit", "CPU with `edit` for each coin, relative to ProfileStore"),
 ];
 
@@ -115,14 +115,14 @@ function measure({ boot, cpuClock, library, played, windows }: Setting, workload
 	return { cpu, garbageKb: median(all("garbageKb")), longestSeconds: median(all("longestSeconds")) };
 }
 
-/** Measures the README's game on a full server. `libraries` are Baton, ProfileStore and Lapis. */
+/** Measures the README's game on a full server. `libraries` are Baton, its drop-in, ProfileStore and Lapis. */
 export function measureBusy(
 	libraries: ReadonlyArray<Library>,
 	boot: Boot,
 	cpuClock: CpuClock,
 	emit: (cell: Cell) => void,
 ): void {
-	const [own, profileStore, lapis] = libraries;
+	const [own, dropIn, profileStore, lapis] = libraries;
 	const texts = new Map<string, Map<string, Array<string>>>();
 	const note = (row: string, { name }: Library, text: string): void => {
 		const cells = texts.get(name) ?? new Map<string, Array<string>>();
@@ -132,7 +132,9 @@ export function measureBusy(
 		const run = (library: Library, played: Setting["played"], windows = WINDOWS): Figures =>
 			measure({ boot, cpuClock, library, played, windows }, workload);
 		const [ours, theirs, bare] = [new Array<Figures>(), new Array<Figures>(), new Array<Figures>()];
+		const scanned = new Array<Figures>();
 		while (ours.size() < ROUNDS) {
+			scanned.push(run(dropIn, ["dropInGame", "scanning"]));
 			theirs.push(run(profileStore, ["peerGames", "ProfileStore"]));
 			ours.push(run(own, ["batonGame", "increment"]));
 			bare.push(run(profileStore, ["peerGames", "bare"]));
@@ -144,6 +146,7 @@ export function measureBusy(
 			"%.1f".format(median(ratios(runs, units)));
 		const all: Array<[Library, Array<Figures>]> = [
 			[own, ours],
+			[dropIn, scanned],
 			[profileStore, theirs],
 			[lapis, [run(lapis, ["peerGames", "Lapis"], 1)]],
 		];
@@ -159,7 +162,7 @@ export function measureBusy(
 		}
 		note("busy-edit", own, times([run(own, ["batonGame", "edit"], 1)], theirs));
 	}
-	for (const { name: library } of [own, profileStore, lapis])
+	for (const { name: library } of libraries)
 		for (const { id } of busyRows)
 			emit({ row: id, library, text: texts.get(library)!.get(id)?.join(" / ") ?? "no edit" });
 }
