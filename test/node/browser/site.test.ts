@@ -28,6 +28,9 @@ const FIRST_RESULTS = {
 	template: "migrations",
 	nested: "editing",
 	schema: "values",
+	"how do I reset a player's data": "support",
+	"how to save vector3": "values",
+	"how often does it autosave": "sessions",
 };
 
 /** The entry that the search must list first for each name. */
@@ -83,6 +86,15 @@ test("a search for a name lists its entry first", async () => {
 	for (const name of Object.keys(FIRST_ENTRIES))
 		found[name] = (await firstResult(page, site.url, name)).replace("reference/", "");
 	assert.deepEqual(found, FIRST_ENTRIES);
+});
+
+test("the sidebar opens only the first pages, and the group of the current page", async () => {
+	const openGroupsAt = async (name: string): Promise<Array<string>> => {
+		await page.goto(`${site.url}${name}.html`, { waitUntil: "networkidle" });
+		return page.locator(".VPSidebarItem.level-0:not(.collapsed) > .item").allInnerTexts();
+	};
+	assert.deepEqual(await openGroupsAt("getting-started"), ["Ship a game"]);
+	assert.deepEqual(await openGroupsAt("outages"), ["Ship a game", "Operate"]);
 });
 
 test("the top bar leads to the reference with both languages", async () => {

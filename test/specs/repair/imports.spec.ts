@@ -105,6 +105,23 @@ export = () => {
 			});
 		}
 
+		it("is asked for when Studio creates a driver that imports and migrates, and not by a live server", () =>
+			simulate({}, (world) => {
+				const importLegacy = (value: unknown) => value as never;
+				const warningsOf = (driver: Partial<DriverOptions<Coins>>, isStudio = true) => {
+					const on = world.startServer({ isStudio });
+					new Game(world, { on, driver });
+					return on.warnings.filter(
+						(text) => text.find("[import_migrations_unset]", 1, true)[0] !== undefined,
+					);
+				};
+				expectText(warningsOf({ importLegacy, migrations })[0], "the first migration that you have added");
+				same(warningsOf({ importLegacy, migrations }, false).size(), 0, "on a live server");
+				same(warningsOf({ importLegacy, migrations, migrateImports: false }).size(), 0, "with the option");
+				same(warningsOf({ importLegacy }).size(), 0, "without migrations");
+				same(warningsOf({ migrations }).size(), 0, "without an import");
+			}));
+
 		it("leaves the old record unchanged if a migration throws, and rejects an unknown migration name", () => {
 			moving(profileOf({}), { migrations, migrateImports: true }, (shop) => {
 				expectText(failureOf(shop.tryLoad()).message, '"double" threw');

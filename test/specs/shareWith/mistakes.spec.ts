@@ -1,4 +1,5 @@
 import { simulate } from "../../../kit/cloud/simulate";
+import { fromProfileStore } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { Game, KEY, STORE } from "../game";
@@ -20,6 +21,14 @@ export = () => {
 					expectText(failureOf(scene.game({}).tryLoad(KEY)).message, "set the option shareWith");
 				}));
 		}
+
+		it(`an importer that meets the ${library} drop-in's record says to replace it with shareWith`, () =>
+			mixed(library, (scene) => {
+				scene.visit(scene.baton, "a");
+				const importLegacy = fromProfileStore((data) => data as never);
+				const { message } = failureOf(scene.game({ driver: { importLegacy } }).tryLoad(KEY));
+				expectText(message, "shareWith. Replace fromProfileStore with it", "conversion then no longer runs");
+			}));
 
 		it(`a shareWith driver warns once about queued ${library} messages, and leaves them in the record`, () =>
 			mixed(library, (scene) => {
