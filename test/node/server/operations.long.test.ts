@@ -119,7 +119,8 @@ for (const kind of databases) {
 			const make = async (name: string) =>
 				kind === "sqlite" ? join(folder, "baton.db") : (await sharedPostgres()).newDatabase(name);
 			const [live, restored] = [await make("baton"), await make("restored")];
-			const ask = await serve(t, live);
+			const server = await startServer(quietOptions(live));
+			const ask: typeof send = (method, path, ...rest) => send(method, rootOf(server) + path, ...rest);
 			await ask("PUT", "/records/s/g/kept", AS_NEW, '{"value":"😀","userIds":[7,8]}');
 			const { etag } = await ask("PUT", "/records/s/g/gone", AS_NEW, '{"value":2}');
 			await ask("DELETE", "/records/s/g/gone", { "if-match": etag });
@@ -127,25 +128,37 @@ for (const kind of databases) {
 			const section = readFileSync(fromRoot("docs", "record-server.md"), "utf8").split("## Back up")[1]!;
 			const [backups, ...restores] = [...section.matchAll(/```sh\n([^`]*)```/g)].map((match) => match[1]!);
 			const index = kind === "sqlite" ? 0 : 1;
-			const script = `${backups!.split("\n")[index]!}\n${restores[index]!}`;
+			const backUp = backups!.split("\n")[index]!;
 			const command = `"${process.execPath}" --import "${import.meta.resolve("tsx")}" "${MAIN}"`;
 			const env = {
 				PATH: `${postgresPrograms ?? "/bin"}:${process.env.PATH!}`,
 				BATON_DATABASE: live,
 				NEW_DATABASE: restored,
 			};
-			const { code, output } = await runProgram(
-				"sh",
-				["-ec", script.replaceAll("npx @rbxts/baton-server", command)],
-				{ cwd: folder, env },
-			);
-			assert.equal(code, 0, output);
+			const run = async (script: string) => {
+				const line = script.replaceAll("npx @rbxts/baton-server", command);
+				const { code, output } = await runProgram("sh", ["-ec", line], { cwd: folder, env });
+				assert.equal(code, 0, output);
+			};
+			const paths = ["/records/s/g/kept", "/records/s/g/gone?versions=9", "/health"];
+			const readAll = (from: typeof send) => Promise.all(paths.map((path) => from("GET", path)));
+			const backedUp = await readAll(ask);
+			await run(backUp);
+			await ask("PUT", "/records/s/g/later", AS_NEW, '{"value":3}');
+			await server.close();
+			await run(restores[index]!);
 
 			const askCopy = await serve(t, restored);
-			for (const path of ["/records/s/g/kept", "/records/s/g/gone?versions=9", "/health"]) {
-				assert.deepEqual(await askCopy("GET", path), await ask("GET", path));
-			}
+			assert.deepEqual(await readAll(askCopy), backedUp);
+			assert.equal((await askCopy("GET", "/records/s/g/later")).status, 404);
 			assert.match((await askCopy("DELETE", "/users/7")).text, /kept/);
+			if (kind !== "sqlite") return;
+
+			// The same backup command has to copy the database that is now in use.
+			await askCopy("PUT", "/records/s/g/newest", AS_NEW, '{"value":4}');
+			await run(`rm backup.db\n${backUp}`);
+			const askBackup = await serve(t, join(folder, "backup.db"));
+			assert.equal((await askBackup("GET", "/records/s/g/newest")).status, 200);
 		},
 	);
 }

@@ -7,6 +7,7 @@ import { makeModel } from "../../../../tools/release/model.ts";
 import { runKit } from "../../support/runKit.ts";
 import { packedPackages } from "../builds.ts";
 import { migrationSamples } from "./migrations.ts";
+import { procedureSources } from "./procedures.ts";
 import { type SpendingExample, spendingExamples } from "./spending.ts";
 import { wholeLuau, wholeTypeScript, withoutCooldown } from "./wholeSamples.ts";
 
@@ -73,7 +74,7 @@ function exampleSources(): Record<string, string> {
 	};
 }
 
-test("every sample that spends, gives or migrates something survives an impatient player", async () => {
+test("every sample that spends, gives or migrates something survives an impatient player, and every procedure a live game", async () => {
 	const packed = await packedPackages();
 	const sources = exampleSources();
 	for (const [language, inScene, whole] of [
@@ -92,6 +93,7 @@ test("every sample that spends, gives or migrates something survives an impatien
 		for (const { name, code, exported } of migrationSamples(language)) {
 			sources[`migrations/${language}/${name}.${language}`] = whole(code, [exported]);
 		}
+		Object.assign(sources, procedureSources(language));
 	}
 	await makeModel(packed.folder);
 	const { game } = await makeGame(packed, ["test", "docSamples"], sources);

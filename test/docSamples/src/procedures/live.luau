@@ -1,0 +1,132 @@
+-- What the specs of the manual's procedures share: servers that run a page's sample, and players on them.
+local Cloud = require("@baton-kit").Cloud
+
+local GAME = "ServerScriptService/Game"
+local Live = { HOUR = 3600, LANGUAGES = { "ts", "luau" } }
+
+-- Returns a function that plays `scenario` on a new cloud. It ends the servers afterwards, because they would
+-- otherwise run through the waits of the spec's next cloud.
+function Live.scenario(scenario)
+	return function(...)
+		local cloud = Cloud.new({ services = "near" })
+		-- Crashes and refused loads are part of every procedure.
+		cloud:expectWarning("")
+		local result = scenario(cloud, ...)
+		for _, server in cloud.servers do
+			server:crash()
+		end
+		return result
+	end
+end
+
+local function hostOf(cloud, server, Baton, driver)
+	local host = { server = server, Baton = Baton, driver = driver }
+	local clients = {}
+
+	-- Returns the player's profile, or nil and the type of the error.
+	function host.join(userId)
+		clients[userId] = server:join(userId)
+		local loaded = server:run(function()
+			return driver:waitForProfile(clients[userId].player)
+		end)
+		if loaded.success then
+			return loaded.value
+		end
+		return nil, loaded.error.type
+	end
+
+	function host.isPlaying(userId)
+		return clients[userId]:isPlaying()
+	end
+
+	function host.leave(userId)
+		if host.isPlaying(userId) then
+			clients[userId]:leave()
+		end
+		cloud:wait(3)
+	end
+
+	function host.earn(profile, amount, field)
+		server:run(function()
+			profile:increment(field or "coins", amount):unwrap()
+		end)
+	end
+
+	function host.trade(giver, receiver, amount, field)
+		local name = field or "coins"
+		local exchange = Baton.editing(function(from, to)
+			from[name] -= amount
+			to[name] += amount
+			return true
+		end)
+		server:run(function()
+			Baton.trade(giver, receiver, exchange):unwrap()
+		end)
+	end
+
+	-- The crash loses nothing, because the log has had time to store every edit.
+	function host.crash()
+		cloud:wait(8)
+		server:crash()
+	end
+
+	-- Each user joins and leaves. Returns their coins, or the type of their load's error, as one text.
+	function host.coinsOf(...)
+		local found = {}
+		for _, userId in { ... } do
+			local profile, failure = host.join(userId)
+			table.insert(found, if profile then tostring(profile.data.coins) else failure)
+			host.leave(userId)
+		end
+		return table.concat(found, " ")
+	end
+
+	return host
+end
+
+-- Starts a server with a sample of test/node/integration/docs/procedures.ts. Returns the server and the sample's names.
+function Live.loadSample(cloud, language, name, isStudio)
+	local server = cloud:startServer({ scripts = false, isStudio = isStudio })
+	return server, server:require(`{GAME}/procedures/{language}/{name}`)
+end
+
+-- Starts a server that loads its players with a sample's `playerData`.
+-- `prepare` gets the host on that server before the driver is attached.
+function Live.startSample(cloud, language, name, prepare)
+	local server, sample = Live.loadSample(cloud, language, name)
+	local Baton = server:require(if language == "ts" then `{GAME}/library` else "ServerScriptService/Baton")
+	local host = hostOf(cloud, server, Baton, sample.playerData)
+	server:run(function()
+		if prepare then
+			prepare(host)
+		end
+		host.driver:attach()
+	end)
+	return host
+end
+
+-- Starts a server of a version that the page does not show. `changes` are its options that differ from the samples'.
+function Live.startDriver(cloud, changes)
+	local server = cloud:startServer({ scripts = false })
+	local Baton = server:require("ServerScriptService/Baton")
+	local options = { name = "PlayerData", defaults = { coins = 0 }, allOrNothing = true }
+	for name, value in changes or {} do
+		options[name] = value
+	end
+	local driver = server:run(function()
+		local created = Baton.DataDriver.new(options)
+		created:attach()
+		return created
+	end)
+	return hostOf(cloud, server, Baton, driver)
+end
+
+-- Gives 100 coins to each of the users 1 to `count`, who then leave.
+function Live.payVeterans(host, count)
+	for userId = 1, count do
+		host.earn(host.join(userId), 100)
+		host.leave(userId)
+	end
+end
+
+return Live
