@@ -173,7 +173,7 @@ export default tseslint.config(
 			"test/specs/kit/**/*.ts",
 			"admin/node/*.ts",
 			"bench/peers/*Game.ts",
-			"bench/busy/{batonGame,peerGames,byHand}.ts",
+			"bench/busy/{batonGame,dropInGame,peerGames,byHand}.ts",
 		],
 		rules: { "no-restricted-imports": "off", "no-restricted-globals": "off" },
 	},

@@ -11,7 +11,7 @@ export const games: Record<string, BusyGame> = {
 		const store = ProfileStore.New<BusyData>("PlayerData", { coins: 0 });
 		const displayFor = displaysByHand();
 		Players.PlayerAdded.Connect((player) => {
-			const { Data } = store.StartSessionAsync(`Player_${player.UserId}`)!;
+			const { Data } = store.StartSessionAsync(`Player_${player.UserId}`);
 			const display = displayFor(player, Data);
 			onReady(player, {
 				earn: (coins) => display.coins((Data.coins += coins)),

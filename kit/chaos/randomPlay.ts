@@ -6,6 +6,9 @@ import { Rejoins } from "./rejoins";
 import { Scene } from "./scene";
 import { Seat, User } from "./users";
 
+/** The share of games that end with repeats on another server. */
+const REJOIN_SHARE = 0.5;
+
 /** Generates a game's random player actions and server faults. */
 export class RandomPlay {
 	/** Each action's weight in this game. Some are disabled and some dominate, so that games differ. */
@@ -29,10 +32,10 @@ export class RandomPlay {
 		}
 		this.ambushShare = size.roughness * 0.4;
 		this.rushShare = random.between(0, 0.4);
-		this.rejoins = new Rejoins(scene, random.fork("rejoins"), size);
+		this.rejoins = new Rejoins(scene);
 	}
 
-	/** Plays the game. Yields for `size.seconds`. */
+	/** Plays the game. Yields for `size.seconds`, and for the repeats after them. */
 	public play(): void {
 		const { world, users, blows } = this.scene;
 		const over = world.now() + this.size.seconds;
@@ -44,7 +47,7 @@ export class RandomPlay {
 			this.happen(this.random.fork(`step ${step}`), tostring(step));
 		}
 		blows.stop();
-		this.rejoins.stop();
+		if (this.random.fork("rejoins").chance(REJOIN_SHARE)) this.rejoins.play(math.max(2, this.size.places));
 	}
 
 	private happen(random: SeededRandom, id: string): void {
@@ -101,9 +104,8 @@ export class RandomPlay {
 					if (there !== undefined) this.perform(name, other, there, draws);
 				});
 			}
-			this.rejoins.maybeRepeat(user, random.fork("rejoin"), id, (there) =>
-				this.perform(name, user, there, random.fork("draws")),
-			);
+			const perform = (there: Seat) => this.perform(name, user, there, random.fork("draws"));
+			this.rejoins.remember(user, { name, perform });
 			this.maybeAmbush(seat, random, id);
 		};
 		const chances = new Array<Chance>();

@@ -1,62 +1,66 @@
-import { SeededRandom } from "../cloud/random";
-import { GameSize } from "./gameSize";
 import { Scene } from "./scene";
 import { Seat, User } from "./users";
 
-/** The share of games that have such repeats. They separate players, so the other games keep more trades. */
-const GAME_SHARE = 0.5;
-const ACTION_SHARE = 1 / 7;
 const POLL_SECONDS = 0.2;
-/** How long a player waits for the data on the new server. */
+/** How long players wait for their data on the new server. */
 const PATIENCE_SECONDS = 15;
+/** Without `dataOf`, they cannot tell when it has loaded, and wait this long. */
+const BLIND_SECONDS = 4;
+/** The time between two repeats of one player. */
+const PACE_SECONDS = 0.2;
 
-/** Lets a player change servers and repeat an action there, which finds a limit that only one server remembers. */
+interface PastAction {
+	readonly name: string;
+	/** Runs the action again, with the same random values. */
+	readonly perform: (there: Seat) => void;
+}
+
+/**
+ * Lets players change servers and repeat their actions there, which finds a limit that only one server remembers. That
+ * happens at the end of a game, because it would otherwise separate players who are about to trade.
+ */
 export class Rejoins {
-	private isActive: boolean;
-	/** The users who are between an action and its repeat. */
-	private readonly travelling = new Set<User>();
+	/** Each user's latest action of each name, newest first. */
+	private readonly actions = new Map<User, Array<PastAction>>();
 
-	public constructor(
-		private readonly scene: Scene,
-		random: SeededRandom,
-		private readonly size: GameSize,
-	) {
-		this.isActive = random.chance(GAME_SHARE);
+	public constructor(private readonly scene: Scene) {}
+
+	public remember(user: User, action: PastAction): void {
+		const others = (this.actions.get(user) ?? []).filter(({ name }) => name !== action.name);
+		this.actions.set(user, [action, ...others]);
 	}
 
-	/** Cancels the pending repeats. */
-	public stop(): void {
-		this.isActive = false;
-	}
-
-	/** Call it when a user has begun an action. `perform` runs that again, with the same random values. */
-	public maybeRepeat(user: User, random: SeededRandom, id: string, perform: (there: Seat) => void): void {
+	/** Moves each player who has acted to the next of `places` servers, to repeat their actions. Yields until they have. */
+	public play(places: number): void {
 		const { world, users, servers, injections } = this.scene;
-		const seat = users.whereIs(user);
-		if (!this.isActive || !random.chance(ACTION_SHARE) || seat === undefined || this.travelling.has(user)) return;
-		if (!injections.happens("repeat on another server", user.name, id)) return;
-		this.travelling.add(user);
-		world.after(random.between(0.5, 2), () => {
-			if (!this.isActive || users.whereIs(user) !== seat) {
-				this.travelling.delete(user);
-				return;
-			}
+		let travelling = 0;
+		for (const user of users.all) {
+			const id = `repeat ${user.id}`;
+			const [seat, actions] = [users.whereIs(user), this.actions.get(user)];
+			if (seat === undefined || actions === undefined || !injections.happens("join", user.name, id)) continue;
 			const here = servers.placeOf(seat.on.server.jobId);
-			const others = [1, 2, 3].filter((place) => place !== here && place <= math.max(2, this.size.places));
-			users.join(user, others[random.integer(0, others.size() - 1)]);
-			// Without `dataOf`, the player can only guess when the data has loaded.
-			this.awaitData(user, world.now() + (this.scene.watch ? PATIENCE_SECONDS : random.between(2, 6)), perform);
-		});
+			users.join(user, typeIs(here, "number") ? (here % places) + 1 : 1);
+			travelling++;
+			const repeats = actions.filter(({ name }) => injections.happens(`action ${name}`, user.name, id));
+			this.afterLoad(user, world.now() + (this.scene.watch ? PATIENCE_SECONDS : BLIND_SECONDS), () => {
+				repeats.forEach(({ perform }, index) =>
+					world.after(index * PACE_SECONDS, () => {
+						const there = users.whereIs(user);
+						if (there !== undefined) perform(there);
+					}),
+				);
+				world.after(repeats.size() * PACE_SECONDS, () => travelling--);
+			});
+		}
+		while (travelling > 0) world.wait(POLL_SECONDS);
 	}
 
-	private awaitData(user: User, deadline: number, perform: (there: Seat) => void): void {
+	private afterLoad(user: User, deadline: number, callback: () => void): void {
 		const { world, users, watch } = this.scene;
 		world.after(POLL_SECONDS, () => {
 			const seat = users.whereIs(user);
-			const isReady = world.now() >= deadline || (seat !== undefined && watch?.hasData(seat) === true);
-			if (this.isActive && !isReady) return this.awaitData(user, deadline, perform);
-			this.travelling.delete(user);
-			if (this.isActive && seat !== undefined) perform(seat);
+			if (world.now() >= deadline || (seat !== undefined && watch?.hasData(seat) === true)) callback();
+			else this.afterLoad(user, deadline, callback);
 		});
 	}
 }

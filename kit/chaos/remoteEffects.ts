@@ -68,7 +68,7 @@ export class RemoteEffects implements ThreadObserver {
 	private switchTo(call: Call | false): void {
 		const { running, differs } = this;
 		if (call === running) return;
-		if (isEditing((call || (running as Call)).seat.on)) {
+		if (isEditing(((call || running) as Call).seat.on)) {
 			// An edit has resumed this call's thread. Its effect cannot be read there, so it must not be reported as none.
 			if (call) this.hasChanged.set(call.remote, true);
 			return;

@@ -56,7 +56,7 @@ local checkKeys = Live.scenario(function(cloud, language, keyPrefix, driver)
 	old.leave(old.join(1, 900))
 	local stored = cloud:store("PlayerStore")
 	local version = stored:info(`{keyPrefix}1`).version
-	assert(version)
+	assert(version, "the record has no version")
 
 	local studio, sample = Live.loadSample(cloud, language, driver, true)
 	local check = studio:require(`ServerScriptService/Game/procedures/{language}/keyCheck`)

@@ -82,7 +82,7 @@ local function damage(cloud)
 	old.server:close()
 	cloud:wait(2 * HOUR)
 	local faulty = Live.startDriver(cloud, { migrations = { { name = "convert coins", migrate = destroy } } })
-	assert(faulty.coinsOf(1, 2) == "0 0")
+	assert(faulty.coinsOf(1, 2) == "0 0", "the migration has destroyed nothing")
 	faulty.earn(faulty.join(4), 7)
 	return faulty
 end
