@@ -7,17 +7,12 @@ const MAX_DEPTH = 5;
 function listsIn(entries: ReadonlyArray<readonly [unknown, unknown]>, id: Id): Array<ReadonlyArray<unknown>> {
 	const isArray = entries.every(([key]) => typeIs(key, "number"));
 	const lists: Array<ReadonlyArray<unknown>> = [entries.map(([key, value]) => (isArray ? value : key) as defined)];
-	for (const [, entry] of entries) {
-		if (!typeIs(entry, "table")) continue;
-		for (const [field, value] of entry as Map<string, unknown>) {
-			if (value !== id) continue;
-			lists.push(
-				entries.mapFiltered(([, each]) =>
-					typeIs(each, "table") ? (rawget(each, field) as defined) : undefined,
-				),
-			);
-		}
+	const tables = entries.mapFiltered(([, entry]) => (typeIs(entry, "table") ? entry : undefined));
+	const fields = new Set<string>();
+	for (const entry of tables) {
+		for (const [field, value] of entry as Map<string, unknown>) if (value === id) fields.add(field);
 	}
+	for (const field of fields) lists.push(tables.mapFiltered((entry) => rawget(entry, field) as defined));
 	return lists;
 }
 
@@ -25,7 +20,8 @@ function collect(found: Set<Id>, id: Id, parent: object, depth: number): void {
 	const entries = [...(parent as ReadonlyMap<defined, defined>)];
 	for (const list of listsIn(entries, id) as Array<ReadonlyArray<defined>>) {
 		if (!list.includes(id)) continue;
-		// A list that repeats a number holds amounts or levels.
+		// A list that repeats a number, or has NaN, holds amounts or levels.
+		if (list.some((each) => each !== each)) continue;
 		if (typeIs(id, "number") && new Set(list).size() < list.size()) continue;
 		for (const other of list) if (other !== id && typeOf(other) === typeOf(id)) found.add(other as Id);
 	}

@@ -133,9 +133,11 @@ end
 -- The service's handler stands for all prompts: those that the server still has, and those that were used.
 local function promptsOf(service: State): { State }
 	local prompts = table.clone(service.usedPrompts or {})
-	for _, state in tree.descendants(tree.childNamed(service.world.root, "Workspace"), {}) do
-		if state.className == "ProximityPrompt" then
-			table.insert(prompts, state)
+	for _, child in service.world.root.children do
+		for _, state in if child.className == "Workspace" then tree.descendants(child, {}) else {} do
+			if state.className == "ProximityPrompt" then
+				table.insert(prompts, state)
+			end
 		end
 	end
 	return prompts

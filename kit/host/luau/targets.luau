@@ -40,7 +40,7 @@ end
 -- beside a namesake with a handler.
 return function(world: any, path: string, player: any): { State }
 	-- Only such a path means what is in a backpack. A pickup with a tool's name may be about to appear.
-	local isCarried = string.find(path, "Backpack/", 1, true) ~= nil
+	local isCarried = string.find(`/{path}`, "/Backpack/", 1, true) ~= nil
 	-- A whole path means the first such copy, since an action may have looked at that one.
 	local first = paths.follow(world, path)
 	first = if first and isThere(first, player, isCarried) then first else nil

@@ -20,8 +20,9 @@ export = () => {
 		for (const [id, others] of cases) same(idsBeside(id, data).join(), others, `the ids beside ${id}`);
 	});
 
-	it("takes numbers that repeat for amounts", () => {
+	it("takes numbers that repeat, or that include NaN, for amounts", () => {
 		same(idsBeside(5, { prices: [5, 5, 8] }).size(), 0, "the ids");
+		same(idsBeside(1, { rates: [1, 0 / 0] }).size(), 0, "the ids beside NaN");
 	});
 
 	it("ends in data with a cycle", () => {

@@ -89,6 +89,19 @@ test("a missing target ends its action without failing, and is listed only if no
 	assert.match(lastLineOf(run), /every rule was kept; left out: .*2 missing targets$/);
 });
 
+test("a pickup whose name ends in Backpack does not mean the copy that a player carries", async () => {
+	const run = await searchGame(
+		`${WORLD} local stand = make("Tool", "BigBackpack", workspace)
+		make("ProximityPrompt", "Take", part("Handle", stand))
+		game.ProximityPromptService.PromptTriggered:Connect(function(prompt, player)
+			Data.isWrong = Data.isWrong or not prompt:IsDescendantOf(stand)
+			stand:Clone().Parent = player.Backpack
+		end)`,
+		'actions = { take = function(ann) ann:trigger("BigBackpack/Handle/Take") ann:check(not Data.isWrong, "the stand") end }',
+	);
+	assert.equal(run.code, 0, run.output);
+});
+
 test("a prompt on an attachment is used from within its range", async () => {
 	const run = await searchGame(
 		`${WORLD} local attachment = make("Attachment", "Attachment", part("Tower"))
@@ -101,9 +114,10 @@ test("a prompt on an attachment is used from within its range", async () => {
 	assert.match(lastLineOf(run), /every rule was kept; reached: 1 prompt$/, run.output);
 });
 
-test("a prompt with its own handler and the service's counts once", async () => {
+test("a prompt with its own handler and the service's counts once, also in a renamed Workspace", async () => {
 	const { output } = await searchGame(
-		`${WORLD} game.ProximityPromptService.PromptTriggered:Connect(handler())
+		`${WORLD} workspace.Name = "World"
+		game.ProximityPromptService.PromptTriggered:Connect(handler())
 		make("ProximityPrompt", "Open", part("Door")).Triggered:Connect(handler())`,
 		"",
 	);
