@@ -13,7 +13,7 @@ export interface CodeBlock {
 /** Blocks that a reader pastes into one file, one below the other. */
 export type Program = ReadonlyArray<CodeBlock>;
 
-export type Language = "ts" | "luau" | "js" | "txt";
+export type Language = "ts" | "luau" | "js" | "json" | "txt";
 
 /** The page whose server blocks are one program that grows. */
 export const GROWING_PAGE = "docs/getting-started.md";
