@@ -41,8 +41,8 @@ function loadEnv(): NodeJS.ProcessEnv {
 
 async function main(): Promise<void> {
 	// Replace Node's warning output, which adds a process id and debugging advice.
-	process.removeAllListeners("warning").on("warning", ({ message }) => {
-		print([`Warning: ${message.replace(/^Baton: /, "")}`], process.stderr);
+	process.removeAllListeners("warning").on("warning", ({ name, message }) => {
+		print([`${name === "BatonNote" ? "Note" : "Warning"}: ${message.replace(/^Baton: /, "")}`], process.stderr);
 	});
 	const request = readRequest(process.argv.slice(2), loadEnv);
 	if (typeof request === "string") {

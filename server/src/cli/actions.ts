@@ -273,7 +273,7 @@ export function restoring(desk: Desk, { from, abandonTransaction }: Request, [te
 	if (from !== undefined && time.getTime() % HOUR_MS !== 0) {
 		process.emitWarning(
 			`${time.toISOString()} is not a full UTC hour. Only the last version of each hour is kept, so one player can return to before a trade and their partner to after it, which duplicates or destroys what they traded. If these players have traded with each other, restore them to a full hour`,
-			"BatonWarning",
+			"BatonNote",
 		);
 	}
 	return {

@@ -35,7 +35,10 @@ test("the admin CLI cleans up after an exploit, with a list from a spreadsheet",
 		assert.match(preview, /5 days ago. coins: 999999 becomes 10\n[^]*60 to do; 1 named twice; 1 cannot be done/);
 		const previewAt = async (at: string) => (await scene.baton("restore", "--from", "players.csv", at)).output;
 		const hour = time.slice(0, "2026-12-17T14".length);
-		assert.match(await previewAt(`${hour}:30Z`), /:30:00.000Z is not a full UTC hour[^]*duplicates or destroys/);
+		assert.match(
+			await previewAt(`${hour}:30Z`),
+			/Note: .*:30:00.000Z is not a full UTC hour[^]*duplicates or destroys/,
+		);
 		assert.doesNotMatch(await previewAt(`${hour}:00Z`), /full UTC hour/);
 		assert.match((await scene.baton("look", "1001", "--at", time, "--json")).output, /"coins":\s*10\b/);
 		assert.match((await scene.baton("restore", "1001", time, "--id", "T1")).output, /counts once as "T1"/);

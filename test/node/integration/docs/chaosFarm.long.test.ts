@@ -78,6 +78,7 @@ async function typeScriptGame(): Promise<string> {
 	});
 	// Without its tsconfig, the kit takes the compiled files as they are.
 	rmSync(join(game, "tsconfig.json"));
+	rmSync(join(game, "out", "main.server.luau"));
 	return game;
 }
 
