@@ -1,5 +1,5 @@
-import { ReplicatedStorage } from "@rbxts/services";
-import { BusyData, Tell } from "./play";
+import { Players, ReplicatedStorage } from "@rbxts/services";
+import { BusyData, BusyGame, Tell } from "./play";
 
 /** What one player is shown. Nothing yields. */
 export interface Display {
@@ -32,4 +32,17 @@ export function displaysByHand(): (player: Player, data: BusyData) => Display {
 			tell: (action, field, key, value) => remote.FireClient(player, action, [field, key], value),
 		};
 	};
+}
+
+/** The game for ProfileStore's API, which changes a profile's `Data` in place. `load` yields, and returns that table. */
+export function playOnData(load: (key: string) => BusyData, onReady: Parameters<BusyGame>[0]): void {
+	const displayFor = displaysByHand();
+	Players.PlayerAdded.Connect((player) => {
+		const data = load(`Player_${player.UserId}`);
+		const display = displayFor(player, data);
+		onReady(player, {
+			earn: (coins) => display.coins((data.coins += coins)),
+			change: (change) => change(data, display.tell),
+		});
+	});
 }

@@ -1,7 +1,7 @@
 import { createCollection } from "@rbxts/lapis";
 import ProfileStore from "@rbxts/profile-store";
 import { Players, ReplicatedStorage } from "@rbxts/services";
-import { displaysByHand } from "./byHand";
+import { displaysByHand, playOnData } from "./byHand";
 import { BusyData, BusyGame, tellNobody } from "./play";
 
 export const storage = ReplicatedStorage;
@@ -17,15 +17,7 @@ export const games: Record<string, BusyGame> = {
 	},
 	ProfileStore: (onReady) => {
 		const store = ProfileStore.New<BusyData>("PlayerData", { coins: 0 });
-		const displayFor = displaysByHand();
-		Players.PlayerAdded.Connect((player) => {
-			const { Data } = store.StartSessionAsync(`Player_${player.UserId}`);
-			const display = displayFor(player, Data);
-			onReady(player, {
-				earn: (coins) => display.coins((Data.coins += coins)),
-				change: (change) => change(Data, display.tell),
-			});
-		});
+		playOnData((key) => store.StartSessionAsync(key).Data, onReady);
 	},
 	Lapis: (onReady) => {
 		const collection = createCollection<BusyData & Record<string, unknown>>("PlayerData", {
