@@ -83,7 +83,7 @@ function report({ lines, figures }: Measured, what: string, write = false): void
 	checkLimits(figures);
 }
 
-async function measureCpu(place: string, write = false): Promise<Bench> {
+async function measureCpu(place: string, write = false): Promise<ReadonlyArray<Bench>> {
 	const busy = await step("measure the README's game", (onProgress) =>
 		playBusy(place, { seed: 1, onProgress, onLog: note }),
 	);
@@ -93,9 +93,13 @@ async function measureCpu(place: string, write = false): Promise<Bench> {
 		writeTable("the CPU time", benchMarkdown(calls));
 		writeTable("the limits of --cpu", cpuLimitsTable());
 	}
-	const all = { ...calls, cells: [...busy.cells, ...calls.cells] };
-	checkLimits(cpuFigures(all));
-	return all;
+	checkLimits(cpuFigures({ ...calls, cells: [...busy.cells, ...calls.cells] }));
+	return [busy, calls];
+}
+
+/** Prints a table for each part, since the parts compare different libraries. */
+function printTables(parts: ReadonlyArray<Bench>): void {
+	for (const part of parts) print(benchTable(part, process.stdout.columns));
 }
 
 async function main(): Promise<void> {
@@ -142,7 +146,7 @@ async function main(): Promise<void> {
 		return;
 	}
 	if (given.cpu === true) {
-		print(benchTable(await measureCpu(place, write), process.stdout.columns));
+		printTables(await measureCpu(place, write));
 		return;
 	}
 	const replay = await step("replay the steps that were timed on Roblox", (onProgress) =>
@@ -162,9 +166,8 @@ async function main(): Promise<void> {
 		if (!(await benchGoals(place, { seed: 1, workers: 2, json, ...tables }))) process.exitCode = 1;
 	const cpu = await measureCpu(place, write);
 	writeOrCompare(RESULTS_PAGE, "the requests and waits", benchMarkdown(bench), tables);
-	const all = { ...bench, cells: [...bench.cells, ...cpu.cells] };
-	const cells = [...all.cells, ...replay.cells];
-	print(json === true ? benchJson({ ...all, cells }) : benchTable(all, process.stdout.columns));
+	if (json === true) print(benchJson({ ...bench, cells: [bench, ...cpu, replay].flatMap(({ cells }) => cells) }));
+	else printTables([bench, ...cpu]);
 }
 
 try {
