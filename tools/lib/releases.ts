@@ -21,6 +21,7 @@ export const RELEASES = [
 	"6453bb3d",
 	"7a9aabe6",
 	"d087f860",
+	"7224fc65",
 ] as const;
 export type Release = (typeof RELEASES)[number];
 

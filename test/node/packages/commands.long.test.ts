@@ -7,7 +7,7 @@ import { runNode } from "../../../tools/lib/process.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
 
 // The released commands, flags, variables and routes. A release adds to these lists; nothing leaves them.
-// The strings of `flags` hold what 70559e7, 47c3ce2, 2e3cb52 and 7bb660d2 added, in that order. Later releases added none.
+// The strings of `flags` hold what 70559e7, 47c3ce2, 2e3cb52, 7bb660d2 and 7224fc65 added, in that order.
 
 const COMMANDS = [
 	{
@@ -18,6 +18,7 @@ const COMMANDS = [
 			"--at=x --from=x --column=x --out=x --audit-log=x --abandon-transaction=x --create --purge",
 			"--value-column=x --field-column=x --to=handler --undo-days=5",
 			"--as-text=x",
+			"--even-if-imported",
 		],
 		named: [
 			...["look", "versions", "send", "restore", "erase", "sweep", "undo", "reopen"].map(
