@@ -155,11 +155,12 @@ class OpenSubscription implements Subscription {
 
 	public constructor(
 		public readonly topic: string,
-		private readonly deliver: (message: ReceivedMessage) => void,
+		/** Dropped by {@link disconnect}, since it may capture an ended profile. */
+		private deliver?: (message: ReceivedMessage) => void,
 	) {}
 
 	public receive(message: ReceivedMessage): void {
-		if (this.active) this.deliver(message);
+		this.deliver?.(message);
 	}
 
 	/** Keeps the first connection. Disconnects any further one, and one that arrives after {@link disconnect}. */
@@ -175,6 +176,7 @@ class OpenSubscription implements Subscription {
 	public disconnect(): void {
 		checkColon(this, OpenSubscription);
 		this.active = false;
+		this.deliver = undefined;
 		const connection = this.connection;
 		this.connection = undefined;
 		if (connection !== undefined) connection.Disconnect();

@@ -107,6 +107,8 @@ export class Scanner {
 		this.sessions = this.sessions.filter((other) => other !== session);
 		this.removed = [{ session, at: this.platform.clock() }, ...this.removed];
 		this.forgetRemoved();
+		// A closed profile's listeners can capture any number of others, so forget it even if nobody else leaves.
+		this.platform.task.delay(REMOVED.seconds + 1, () => this.forgetRemoved());
 	}
 
 	/** Returns the recently closed sessions. */

@@ -23,8 +23,9 @@ interface Difference {
 	readonly after: unknown;
 }
 
-interface Watched extends Difference {
-	readonly author: ChangeAuthor;
+interface Watched extends Difference, Omit<ChangeAuthor, "by"> {
+	/** The function's script and line. The function itself would keep every profile that it captures in memory. */
+	readonly place: string;
 	/** The value at `keys` in the most recent snapshot of `Data`. */
 	readonly seen: unknown;
 	/**
@@ -84,13 +85,14 @@ export class Overwrites {
 		return !this.watched.isEmpty();
 	}
 
-	/** Remembers the values that `author` has changed between two snapshots, so that {@link check} can follow them. */
-	public note(author: ChangeAuthor, before: object, after: object): void {
+	/** Remembers the values that a function has changed between two snapshots, so that {@link check} can follow them. */
+	public note({ what, by, cure }: ChangeAuthor, before: object, after: object): void {
 		const kept = this.watched.mapFiltered((each) => {
 			const seen = valueAt(after, each.keys);
 			return sameData(seen, each.before) ? undefined : { ...each, seen };
 		});
-		const added = differences(before, after).map((each) => ({ ...each, author, seen: each.after }));
+		const place = gameLine(by);
+		const added = differences(before, after).map((each) => ({ ...each, what, cure, place, seen: each.after }));
 		this.watched = [...added, ...kept.filter((_, index) => index < MAX_EARLIER)];
 		this.hasLeft = false;
 	}
@@ -136,8 +138,8 @@ export class Overwrites {
 	}
 
 	private report(undone: Watched): void {
-		const { what, by, cure } = undone.author;
-		const [place, path] = [gameLine(by), this.pathOf(undone)];
+		const { what, cure, place } = undone;
+		const path = this.pathOf(undone);
 		warnOnce(
 			this.platform,
 			"commit_overwritten",

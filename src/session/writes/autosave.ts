@@ -109,7 +109,10 @@ export class Autosave {
 	}
 
 	public remove(profile: AutosaveTarget): void {
+		const turn = this.turns.get(profile);
 		this.turns.delete(profile);
+		// A planned turn would keep the profile in memory until it is due, or for good if the server empties first.
+		if (turn !== undefined) this.unplan(turn);
 		extraSavesOf(this.platform).cancel(profile);
 	}
 
@@ -121,10 +124,16 @@ export class Autosave {
 	}
 
 	private plan(turn: Turn): void {
-		const second = math.floor(math.min(turn.saveAt, turn.renewAt, turn.owedAt));
+		const second = secondOf(turn);
 		const others = this.due.get(second);
 		if (others !== undefined) others.push(turn);
 		else this.due.set(second, [turn]);
+	}
+
+	private unplan(turn: Turn): void {
+		const others = this.due.get(secondOf(turn))?.filter((other) => other !== turn) ?? [];
+		if (others.isEmpty()) this.due.delete(secondOf(turn));
+		else this.due.set(secondOf(turn), others);
 	}
 
 	private tick(): void {
@@ -143,7 +152,6 @@ export class Autosave {
 			const turns = this.due.get(second);
 			this.due.delete(second);
 			for (const turn of turns ?? []) {
-				if (this.turns.get(turn.profile) !== turn) continue;
 				if (now >= math.min(turn.saveAt, turn.renewAt, turn.owedAt) && this.take(turn, now))
 					saves.push(() => turn.profile.queue.keepUp());
 				this.plan(turn);
@@ -185,6 +193,11 @@ export class Autosave {
 		const now = this.platform.clock();
 		return now + seconds - ((now - phase * seconds) % seconds);
 	}
+}
+
+/** Returns the second in which a turn is due next. */
+function secondOf({ saveAt, renewAt, owedAt }: Turn): number {
+	return math.floor(math.min(saveAt, renewAt, owedAt));
 }
 
 /** One profile's next save and renewal, on the platform's clock. */
