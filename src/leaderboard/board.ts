@@ -37,12 +37,12 @@ export class Board {
 	}
 
 	/** Writes an entry. Returns false if it must be retried. Calls `onLate` if it ends after its timeout. Yields. */
-	public write(userId: number, entry: BoardEntry, onLate: () => void): boolean {
+	public write(userId: number, entry: BoardEntry, onLate: (isStored: boolean) => void): boolean {
 		const { platform, store } = this;
 		let isAwaited = true;
 		const answer = withinSeconds(platform, CALL_SECONDS, () => {
 			const [isOk, why] = pcall(() => store.write(userId, entry));
-			if (!isAwaited) onLate();
+			if (!isAwaited) onLate(isOk);
 			return isOk ? true : tostring(why);
 		});
 		isAwaited = false;

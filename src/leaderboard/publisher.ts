@@ -4,11 +4,12 @@ import { Platform } from "../platform/platform";
 import { sentAt } from "../record/inbox/messageIds";
 import { StoredRecord } from "../record/types";
 import { logWarning } from "../util/diagnostics/warnings";
+import { perPlatform } from "../util/perPlatform";
 import { ConditionVariable } from "../util/threads/conditionVariable";
 import { deferWithFallback } from "../util/threads/defer";
 import { Board } from "./board";
 import { endOfWeek, weekOf } from "./boardStore";
-import { UserEntries } from "./userEntries";
+import { TrackedEntry, UserEntries } from "./userEntries";
 import { UserSync } from "./userSync";
 
 /** The interval between score syncs for a user whose profile is open here, and for any other user. */
@@ -16,12 +17,19 @@ const SESSION_PACE_SECONDS = 60;
 const ABSENT_PACE_SECONDS = 15;
 /** Each retry reads a record, so the delay grows with the number of users, to leave budget for loads and saves. */
 const RETRY_SECONDS_PER_USER = 2;
+/** Roblox's budget of ordered writes for a server, per minute. */
+const ORDERED_WRITES = { base: 30, perPlayer: 5 };
+/** The part of that budget that retries may use. The rest is for new scores and for the game's own writes. */
+const RETRY_SHARE = 6 / 7;
 /** How long a closing driver delays a sync to wait for the final save, which has newer scores. */
 const RELEASE_SECONDS = 5;
 /** A week's final scores are taken this long before it ends, since the game may reset them afterwards. */
 const WEEK_MARGIN_SECONDS = 1;
 /** Seconds after which the wall clock is read again, since it may jump. */
 const CLOCK_SECONDS = 60;
+
+/** The publishers of a server's open drivers, which share its budget of ordered writes. */
+const publishersOf = perPlatform(() => new Set<{ writesPerRound(): number }>());
 
 /** Observes every write of a driver's records, and schedules the updates of its leaderboards. */
 export class Publisher<T extends object> implements RecordFollower {
@@ -34,6 +42,7 @@ export class Publisher<T extends object> implements RecordFollower {
 		const { store } = parts.context;
 		this.platform = store.platform;
 		this.idle = new ConditionVariable(store.platform);
+		publishersOf(this.platform).add(this);
 		store.onWrite = (key, isAnswered) => this.written(key, isAnswered);
 		parts.onSaved.connect((userId, data) => this.saved(userId, data as object | undefined));
 	}
@@ -50,7 +59,13 @@ export class Publisher<T extends object> implements RecordFollower {
 		this.distrust(userId).runIn(0);
 	}
 
+	/** Returns the number of writes that one round for each user would take. */
+	public writesPerRound(): number {
+		return this.users.size() * this.boards.size();
+	}
+
 	public close(): void {
+		publishersOf(this.platform).delete(this);
 		for (const [userId, sync] of this.users) sync.close(this.hasSlot(userId) ? RELEASE_SECONDS : 0);
 	}
 
@@ -98,7 +113,7 @@ export class Publisher<T extends object> implements RecordFollower {
 		const userId = this.parts.keys.userOf(key, session?.profile.userIds);
 		if (userId === undefined) return;
 		const sync = this.syncOf(userId);
-		if (!isAnswered) sync.recheckLater();
+		if (!isAnswered) sync.recheckLater("record");
 		if (slot === undefined) return this.distrust(userId).runAtPace(ABSENT_PACE_SECONDS);
 		// A load repairs scores that a crash left stale. Delay that, since a save or release often comes first.
 		if (session === undefined)
@@ -114,6 +129,15 @@ export class Publisher<T extends object> implements RecordFollower {
 		if (session.profile.active || !isAnswered) return;
 		sync.changed();
 		sync.runIn(0);
+	}
+
+	private writtenLate(userId: number, entry: TrackedEntry, isStored: boolean): void {
+		const sync = this.syncOf(userId);
+		if (sync.entries.has(entry)) entry.isSent ||= isStored;
+		else sync.entries.invalidate();
+		sync.changed();
+		// Delay the sync: late writes mean that requests are queueing, and more would keep the queue full.
+		sync.runIn(this.parts.context.isClosing ? 0 : this.retrySeconds());
 	}
 
 	private saved(userId: number, data: object | undefined): void {
@@ -153,15 +177,13 @@ export class Publisher<T extends object> implements RecordFollower {
 		const forget = (): void => {
 			if (users.get(userId)?.isIdle() === true && !this.hasSlot(userId)) users.delete(userId);
 		};
-		const retrySeconds = (): number => users.size() * RETRY_SECONDS_PER_USER;
 		const sync = new UserSync(
 			{
 				platform,
 				// Ignore the write-ahead log: the holder publishes only saved data, and would not correct such a score.
 				read: () => peek(parts, parts.keys.ofUser(userId), false),
-				// Delay the sync: late writes mean that requests are queueing, and more would keep the queue full.
-				onLate: () => this.distrust(userId).runIn(parts.context.isClosing ? 0 : retrySeconds()),
-				retrySeconds,
+				onLate: (entry, isStored) => this.writtenLate(userId, entry, isStored),
+				retrySeconds: () => this.retrySeconds(),
 				onIdle: () => {
 					platform.task.delay(ABSENT_PACE_SECONDS, forget);
 					this.idle.tell();
@@ -173,6 +195,13 @@ export class Publisher<T extends object> implements RecordFollower {
 		if (parts.context.isClosing) sync.close(0);
 		users.set(userId, sync);
 		return sync;
+	}
+
+	/** Returns the delay of a retry, which keeps the retries of all users together within the request budgets. */
+	private retrySeconds(): number {
+		const budget = ORDERED_WRITES.base + ORDERED_WRITES.perPlayer * this.platform.players.GetPlayers().size();
+		const writes = [...publishersOf(this.platform)].reduce((sum, each) => sum + each.writesPerRound(), 0);
+		return math.max(this.users.size() * RETRY_SECONDS_PER_USER, (60 * writes) / (RETRY_SHARE * budget));
 	}
 
 	private hasSlot(userId: number): boolean {

@@ -37,10 +37,17 @@ export class TopCache {
 		const week = this.store.week() - weeksAgo;
 		const last = this.reads.get(week);
 		if (last?.weeksAgo === weeksAgo && platform.clock() - last.at < FRESH_SECONDS) return last.answer.wait()!;
+		// `top` offers only this week and the last, so drop the lists of earlier ones.
+		for (const [old] of this.reads) if (old < this.store.week() - 1) this.forget(old);
 		const answer = new Waiter<Places>(platform);
 		this.reads.set(week, { answer, at: platform.clock(), weeksAgo });
 		platform.task.spawn(() => answer.resolve(this.read(week)));
 		return answer.wait()!;
+	}
+
+	private forget(week: number): void {
+		this.reads.delete(week);
+		this.lists.delete(week);
 	}
 
 	private read(week: number): Places {

@@ -66,6 +66,11 @@ export class UserEntries {
 		this.entries = this.entries.filter(({ isSent, isFinal }) => !isSent || isFinal);
 	}
 
+	/** Returns false once `entry` has been replaced or dropped, after which a late write of it may be wrong. */
+	public has(entry: TrackedEntry): boolean {
+		return this.entries.includes(entry);
+	}
+
 	/** Drops all but the final scores, because they cannot be checked against the record. */
 	public abandon(): void {
 		this.entries = this.entries.filter(({ isFinal }) => isFinal);

@@ -3,7 +3,7 @@ import { Result } from "../result";
 import { reportBug } from "../util/diagnostics/invariant";
 import { runAll } from "../util/threads/parallel";
 import { BackOff } from "../util/threads/retry";
-import { UserEntries } from "./userEntries";
+import { TrackedEntry, UserEntries } from "./userEntries";
 
 /** After this long, a failed write is assumed to be no longer in flight. */
 const LATE_SECONDS = 120;
@@ -18,7 +18,7 @@ export interface SyncContext {
 	/** Reads the stored data with its inbox applied, or returns undefined if there is no record. Yields. */
 	readonly read: () => Result<object | undefined>;
 	/** Called when a write finishes after its timeout. */
-	readonly onLate: () => void;
+	readonly onLate: (entry: TrackedEntry, isStored: boolean) => void;
 	/** The shortest pause after a failure, in seconds. */
 	readonly retrySeconds: () => number;
 	readonly onIdle: () => void;
@@ -36,6 +36,8 @@ export class UserSync {
 	private lastAt = -math.huge;
 	private dueAt = math.huge;
 	private recheckAt = math.huge;
+	/** What the failed writes that `recheckAt` waits for may still store: entries, or the record. */
+	private readonly doubtful = new Set<TrackedEntry | "record">();
 	private timer?: thread;
 	private isRunning = false;
 	private isClosing = false;
@@ -68,8 +70,9 @@ export class UserSync {
 		this.isCurrent = false;
 	}
 
-	/** Schedules a full resync, because a failed write may still be applied. */
-	public recheckLater(): void {
+	/** Schedules another round, because a failed write of an entry or of the record may still be applied. */
+	public recheckLater(written: TrackedEntry | "record"): void {
+		this.doubtful.add(written);
 		if (!this.isClosing) this.recheckAt = this.context.platform.clock() + LATE_SECONDS;
 	}
 
@@ -109,7 +112,11 @@ export class UserSync {
 	private run(): void {
 		if (this.recheckAt <= this.dueAt) {
 			this.recheckAt = math.huge;
-			this.entries.invalidate();
+			// A late write of a score that is still current does no harm. Rewriting every board after each failure
+			// would keep a backlog from draining.
+			if ([...this.doubtful].some((each) => each === "record" || !this.entries.has(each)))
+				this.entries.invalidate();
+			this.doubtful.clear();
 			this.changed();
 		}
 		this.timer = undefined;
@@ -164,10 +171,10 @@ export class UserSync {
 		const writes = this.entries.unsent().map((entry) => (): void => {
 			entry.isSent = true;
 			this.isVerified = false;
-			if (entry.board.write(this.userId, entry, onLate)) return;
+			if (entry.board.write(this.userId, entry, (isStored) => onLate(entry, isStored))) return;
 			entry.isSent = false;
 			hasWorked = false;
-			this.recheckLater();
+			this.recheckLater(entry);
 		});
 		runAll(platform, writes);
 		return hasWorked;
