@@ -122,7 +122,7 @@ export class Loads {
 			const opened = core.load(key, caller.onLocked === "ForceLoad", () => this.isWanted(key));
 			watch.template = undefined;
 			if (opened.success) return this.begin(key, opened.value, watch);
-			if (core.isGivingBack()) watches.abandoned.set(key, caller.template);
+			if (core.isGivingBack(key)) watches.abandoned.set(key, caller.template);
 			if (this.isWanted(key) && this.callers.get(key) === caller) this.onFailed(key, caller, opened.error, began);
 		}
 		this.callers.delete(key);

@@ -11,6 +11,7 @@ import { logWarning } from "../util/diagnostics/warnings";
 import { errorText } from "../util/errorText";
 import { attributeTo, noteCallSite } from "../util/gameLine";
 import { checkOptions, isA } from "../util/options";
+import { RecentSet } from "../util/recentSet";
 import { inOwnThread } from "../util/threads/ownThread";
 import { grant } from "./grant";
 import { runProduct } from "./product";
@@ -39,6 +40,9 @@ export interface ReceiptOptions {
 	 */
 	readonly onGranted?: (player: Player, receipt: ReceiptInfo) => void;
 }
+
+/** How many of the newest purchases are remembered, so that `onGranted` is not called twice for one. */
+const MAX_ANNOUNCED = 500;
 
 /** Called whenever a purchase that this server has applied is found to be stored. Does not yield. */
 type OnStored = (player: Player, receipt: ReceiptInfo) => void;
@@ -94,10 +98,9 @@ function announcer<T extends object>(what: string, driver: DataDriver<T>, option
 	checkOptions(what, options, { onGranted: isA("function") }, 3);
 	const { onGranted } = options;
 	// Two tries of one purchase can both see it stored, if the outcome of the first was unknown.
-	const announced = new Set<string>();
+	const announced = new RecentSet(MAX_ANNOUNCED);
 	return (player, receipt) => {
-		if (onGranted === undefined || announced.has(receipt.PurchaseId)) return;
-		announced.add(receipt.PurchaseId);
+		if (onGranted === undefined || !announced.add(receipt.PurchaseId)) return;
 		driver.platform.task.spawn(() => {
 			const [isOk, problem] = pcall(onGranted, player, receipt);
 			if (isOk) return;

@@ -186,9 +186,9 @@ export class StoreAdapter {
 		return opened.success ? ok(new SessionAdapter(opened.value, this.parts.context.gate)) : opened;
 	}
 
-	/** Returns true while a failed load is still trying to release a lock that it may have taken. Does not yield. */
-	public isGivingBack(): boolean {
-		return this.parts.acquirer.isGivingBack();
+	/** Returns true while a failed load of `key` is still trying to release a lock that it may have taken. Does not yield. */
+	public isGivingBack(key: string): boolean {
+		return this.parts.acquirer.isGivingBack(key);
 	}
 
 	/** Logs a warning that the load of `key` has failed. Does not yield. */

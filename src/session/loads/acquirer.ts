@@ -119,9 +119,9 @@ export class Acquirer<T extends object> {
 		return true;
 	}
 
-	/** Returns true while the release of an unused lock is still being tried. */
-	public isGivingBack(): boolean {
-		return !this.returning.isEmpty();
+	/** Returns true while the release of an unused lock is still being tried, on `key` or else on any key. */
+	public isGivingBack(key?: string): boolean {
+		return this.returning.some((each) => each.key === (key ?? each.key));
 	}
 
 	/** Retries the releases of unused locks sooner, because the server is closing. Does not yield. */

@@ -1,6 +1,7 @@
 import { withPrefix } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { perPlatform } from "../perPlatform";
+import { RecentSet } from "../recentSet";
 import { Signal } from "../signal";
 import { SEVERITIES, WarningCode } from "./warningCodes";
 
@@ -29,7 +30,10 @@ export type Subject = Pick<BatonWarning, "store" | "key">;
 /** Fires for each warning of a server. */
 export const warningSignalOf = perPlatform(({ task }) => new Signal<[warning: BatonWarning]>(task));
 
-const topicsOf = perPlatform(() => new Set<string>());
+/** How many topics {@link warnOnce} remembers for each code. Some topics name a player's key. */
+const MAX_TOPICS = 1000;
+
+const topicsOf = perPlatform(() => new Map<WarningCode, RecentSet>());
 
 /** Removes the codes of quoted errors, which strict mode throws, so that a warning has only its own. Pure. */
 function withoutCodes(text: string): string {
@@ -53,9 +57,9 @@ export function warnOnce(
 	subject: Subject = {},
 	topic = text,
 ): boolean {
-	const topics = topicsOf(platform);
-	if (topics.has(topic)) return false;
-	topics.add(topic);
+	const topics = topicsOf(platform).get(code) ?? new RecentSet(MAX_TOPICS);
+	topicsOf(platform).set(code, topics);
+	if (!topics.add(topic)) return false;
 	logWarning(platform, code, text, subject);
 	return true;
 }
