@@ -45,6 +45,7 @@ jobs:
                     - test:chaos
                     - test:chaos -- --window
                     - test:planted
+                    - test:soak
                     # A build that differs from itself has a game that its seed does not replay.
                     - simulate -- --compare HEAD
         steps:

@@ -1,5 +1,6 @@
 import type { SpecEvent, SpecResult } from "../../kit/host/protocol.js";
 import type { BenchCell, BenchRow } from "../bench/cell.ts";
+import type { Life, Rest } from "../soak/report.ts";
 import type { Beside, CaseInfo, Measured, TimelineEntry } from "../../scenarios/results/case.ts";
 
 /** What the game of one seed of the random search came to. */
@@ -69,5 +70,7 @@ export type HostEvent =
 	| { readonly type: "taskResults"; readonly results: Array<unknown> }
 	| { readonly type: "rareStates"; readonly names: Array<string> }
 	| { readonly type: "game"; readonly report: SeedReport }
+	| { readonly type: "rest"; readonly rest: Rest }
+	| { readonly type: "life"; readonly life: Life }
 	| { readonly type: "smallCases"; readonly names: Array<string> }
 	| { readonly type: "orders"; readonly report: OrdersReport };
