@@ -16,8 +16,8 @@
  * - `invalid_record`: the stored value is not a Baton record. Nothing was written.
  * - `outdated`: a newer version of the game wrote the record. Nothing was written.
  * - `migration_mismatch`: this driver lists other migrations than the record has had, or lists them in another order.
- * - `migration_failed`: a migration or `fill` threw or yielded, or a migration returned nothing. The record is
- *   unchanged.
+ * - `migration_failed`: a migration or `fill` threw or yielded, a migration returned nothing, or a script timeout
+ *   interrupted a player's load. The data is unchanged.
  * - `unresolved_transaction`: an earlier trade or transaction of this record has not finished.
  * - `unknown_outcome`: a write got no response, and Baton can no longer find out whether it was saved.
  * - `same_profile`: a trade or transaction was given the same profile twice. Nothing was written.

@@ -9,6 +9,7 @@ import { reasonOf } from "../util/causes";
 import { logWarning } from "../util/diagnostics/warnings";
 import { Signal } from "../util/signal";
 import { deferWithFallback } from "../util/threads/defer";
+import { BodyResult, TIMEOUT_ERROR, withCleanup } from "../util/threads/scriptTimeouts";
 import { Waiter } from "../util/waiter";
 import { DriverParts } from "./driverParts";
 import { isInServer } from "./isInServer";
@@ -199,18 +200,25 @@ export class PlayerSessions<T extends object> {
 		// If the user rejoined before the old instance's `PlayerRemoving`, reuse the open profile.
 		const open = this.openFor(stay);
 		if (open !== undefined) return this.settle(stay, ok(open));
-		const loaded = this.load(stay);
-		// The load also fails if the old instance was reacquiring the profile. Reuse it then too.
-		const back = loaded.success || !stay.present ? undefined : this.openFor(stay);
-		this.settle(stay, back !== undefined ? ok(back) : loaded);
+		const started = this.platform.clock();
+		const conclude = (result: BodyResult<Result<Session<T>>>): void => {
+			if (!result.ok && result.thrown !== TIMEOUT_ERROR) error(result.thrown, 0);
+			// After a script timeout the lock stays, or the same loop would freeze each server that the player joins.
+			const loaded = result.ok ? result.value : err(this.timeoutError(stay));
+			const outcome = loaded.success ? "joined" : loaded.error.type;
+			this.parts.context.metric("join.seconds", this.platform.clock() - started, { outcome });
+			// The load also fails if the old instance was reacquiring the profile. Reuse it then too.
+			const back = loaded.success || !stay.present ? undefined : this.openFor(stay);
+			this.settle(stay, back !== undefined ? ok(back) : loaded);
+		};
+		withCleanup(this.platform, () => this.load(stay), conclude);
 	}
 
 	/** Loads a player's profile. Waiting for other servers' locks and for local work on the key shares one deadline. */
 	private load(stay: Stay<T>): Result<Session<T>> {
-		const { context, opener, settings } = this.parts;
+		const { opener, settings } = this.parts;
 		const { player, key } = stay;
-		const started = this.platform.clock();
-		const loaded = opener.open({
+		return opener.open({
 			key,
 			userIds: [player.UserId],
 			waitsForLock: true,
@@ -218,9 +226,6 @@ export class PlayerSessions<T extends object> {
 			isWanted: () => stay.present,
 			player,
 		});
-		const outcome = loaded.success ? "joined" : loaded.error.type;
-		context.metric("join.seconds", this.platform.clock() - started, { outcome });
-		return loaded;
 	}
 
 	/** The open profile of the session's key, if it is this user's. */
@@ -308,6 +313,14 @@ export class PlayerSessions<T extends object> {
 			`Baton: driver "${store}" is closing, so it does not load the profile of ${player.Name}`,
 			{ store },
 		);
+	}
+
+	private timeoutError({ key }: Stay<T>): BatonError {
+		const { store } = this;
+		const message =
+			`Baton: a script timeout interrupted the load of "${key}" in store "${store}", which can stay locked ` +
+			"until this server shuts down. Limit the loop that Roblox's error names";
+		return new BatonError("migration_failed", message, { store, key });
 	}
 
 	private leftError(player: Player): BatonError {
