@@ -1,10 +1,12 @@
+import { Store } from "../backend/store";
 import { evidenceOf } from "../handoff/crashDetector";
 import { internalsOf } from "../handoff/handoff";
 import { Admitted, admissionOf, Obstacle } from "../record/admission";
-import { asTransform, FENCED_SEQ, shapeOf } from "../record/shape";
+import { asTransform, FENCED_SEQ, recordIn, shapeOf } from "../record/shape";
 import { countsFor } from "../record/tail";
 import { StoredRecord } from "../record/types";
 import { ok } from "../result";
+import { isShared } from "../shareWith/translate";
 import { invariant } from "../util/diagnostics/invariant";
 import { SWEEP } from "../util/timing";
 import { FoundTails, tailFor, TailKey } from "../wal/generation";
@@ -16,6 +18,23 @@ import { AttemptFacts, KeyMemory } from "./request";
 type Decision =
 	| { readonly write: StoredRecord; readonly admitted: Admitted }
 	| { readonly write?: undefined; readonly obstacle?: Obstacle };
+
+/**
+ * Returns true if any write makes the lock of server `jobId` look fresh. On a shared record, the original libraries'
+ * rejected loads and all messages for handlers do that, since they do not maintain `Meta.Written`. Pure.
+ */
+function isRenewedByOthers(record: StoredRecord | undefined, jobId: string): boolean {
+	return record?.Lock?.JobId === jobId && record.Meta.Written === undefined && isShared(record);
+}
+
+/** Writes such a record unchanged. That sets `Meta.Written`, from which its lock then ages. Yields. */
+function stopRenewals(store: Store, key: string, jobId: string): void {
+	const unchanged = asTransform((value) => {
+		const record = recordIn(value);
+		return { write: isRenewedByOthers(record, jobId) ? record : undefined };
+	});
+	store.update(key, "caller", unchanged);
+}
 
 /**
  * Removes the lock of stopped server `jobId` from a record, for a sweep. Like a load, it stores that server's logged
@@ -36,7 +55,8 @@ export function finishRecord<T extends object>(
 	store.platform.task.wait(SWEEP.record);
 	const shape = context.isClosing ? undefined : readShape(store, key);
 	if (shape === undefined) return false;
-	const lock = shape.kind === "record" ? shape.record.Lock : undefined;
+	const record = shape.kind === "record" ? shape.record : undefined;
+	const lock = record?.Lock;
 	if (lock?.JobId !== jobId || lock.Tx === true) return true;
 	if (internalsOf(context.observer!).lives.watchOf(jobId).isBack(silentAt) !== false) return false;
 	const decide = (value: unknown, heldTime: number | undefined, facts: AttemptFacts): Decision => {
@@ -81,6 +101,8 @@ export function finishRecord<T extends object>(
 		return ok(obstacle !== undefined ? { obstacle } : { through: report });
 	});
 	stopWatching?.();
+	if (!freed.success && freed.error.type !== "roblox" && isRenewedByOthers(record, jobId))
+		stopRenewals(store, key, jobId);
 	if (!freed.success || freed.value.write === undefined) return freed.success;
 	resolver.reportAdmitted(freed.value.admitted);
 	const gated = gate.fromRecord(key, freed.value.write);
