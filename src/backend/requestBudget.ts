@@ -22,6 +22,13 @@ const FLOOR = { base: 10, each: 2 };
  */
 const LISTS = { each: 2, spare: 2, seconds: 300 };
 
+/**
+ * Background retries are skipped while `updates` or more from the last `seconds` are unanswered, and the budget has less
+ * than that left. They would wait in Roblox's queue until they time out, and retrying those late successes would keep
+ * the queue full.
+ */
+const CROWD = { updates: 10, seconds: 600 };
+
 /** The budget method of DataStoreService. {@link Platform} omits it, because a custom platform may lack it. */
 interface BudgetService {
 	GetRequestBudgetForRequestType(kind: Enum.DataStoreRequestType): number;
@@ -49,6 +56,8 @@ export class RequestBudget {
 	/** The list requests that running erasures may still make. */
 	private claimedLists = 0;
 
+	/** The updates that have no response yet, with their start on the platform's clock. */
+	public readonly unanswered: Set<{ readonly at: number }> = new Set();
 	/** For each driver, the keys that it has yet to release. */
 	public readonly holders: Set<KeyHolder> = new Set();
 	/** The queue for reads of stocks that this server has not counted yet. */
@@ -104,6 +113,19 @@ export class RequestBudget {
 	/** Returns true if a request would have to wait in Roblox's queue. Does not yield. */
 	public isEmpty(): boolean {
 		return (this.reported() ?? 1) < 1;
+	}
+
+	/** Returns true if a background retry should not be sent now (see `CROWD`). Does not yield. */
+	public isCrowded(): boolean {
+		const { unanswered, platform } = this;
+		for (const update of unanswered) if (platform.clock() - update.at > CROWD.seconds) unanswered.delete(update);
+		if (unanswered.size() < CROWD.updates || this.isClosing()) return false;
+		return (this.reported() ?? math.huge) < CROWD.updates;
+	}
+
+	/** Like {@link isEmpty}, for writes of OrderedDataStores. */
+	public lacksOrderedWrites(): boolean {
+		return (this.reportedOf("OrderedWrite") ?? 1) < 1;
 	}
 
 	/** Returns true if commits need the remaining budget. Does not yield. */
@@ -211,7 +233,7 @@ export class RequestBudget {
 		return reads !== undefined && writes !== undefined ? math.min(reads, writes) : undefined;
 	}
 
-	private reportedOf(kind: "StandardRead" | "StandardWrite" | "StandardList"): number | undefined {
+	private reportedOf(kind: "StandardRead" | "StandardWrite" | "StandardList" | "OrderedWrite"): number | undefined {
 		const service = this.platform.dataStores as unknown as BudgetService;
 		const [isOk, left] = pcall(() => service.GetRequestBudgetForRequestType(Enum.DataStoreRequestType[kind]));
 		return isOk ? left : undefined;

@@ -105,6 +105,19 @@ export function isThrottled(message: string): boolean {
 	return THROTTLED.some((words) => holds(text, words));
 }
 
+/** Returns true if a DataStore error reports that a budget of OrderedDataStore requests is used up. Pure. */
+export function isOrderedThrottled(message: string): boolean {
+	return withoutTail(message).match("Ordered%a+Throttled")[0] !== undefined;
+}
+
+/** Returns why a whole DataStore is unusable, if that is what the error for a request of `key` says. Pure. */
+export function denialOf(message: string, key: string): "deleted" | "denied" | undefined {
+	// Players can choose keys, such as a guild's name.
+	const text = withoutTail(message.split(`"${key}"`).join(""));
+	if (holds(text, "DatastoreDeleted")) return "deleted";
+	return holds(text, "OperationNotAllowed") || holds(text, ": 509: ") ? "denied" : undefined;
+}
+
 /**
  * Classifies a DataStore error message by its name, code or wording. Unknown errors are `retryable`. In Studio, more
  * messages mean `noAccess`. Does not yield.

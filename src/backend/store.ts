@@ -1,7 +1,7 @@
 import { BatonError } from "../errors";
 import { Platform } from "../platform/platform";
 import { Err, err, Result } from "../result";
-import { MAY_TAKE_EFFECT } from "../util/causes";
+import { MAY_TAKE_EFFECT, reasonOf } from "../util/causes";
 import { healthMonitorOf } from "../util/diagnostics/healthMonitor";
 import { isBroken, reportBug } from "../util/diagnostics/invariant";
 import { errorText } from "../util/errorText";
@@ -16,6 +16,9 @@ import { Answer, Backend, BackendTraits, ReadRecord, Transform } from "./backend
 import { CLOCK_KEY, clockKeyOf, DEFAULT_SCOPE } from "./limits";
 import { ReadLimiter } from "./readLimiter";
 import { RequestBudget, requestBudgetOf } from "./requestBudget";
+import { denialOf, isOrderedThrottled } from "./robloxErrors";
+import { StoreAccess } from "./storeProbe";
+import { storeWatchOf } from "./storeWatch";
 import { timeoutOf, Tries, Waiting } from "./timeouts";
 import { traitsOf } from "./traits";
 
@@ -40,6 +43,8 @@ export class Store {
 	public readonly traits: BackendTraits;
 	/** Called when an update ends or times out. Unless `isAnswered`, it may still be stored. Must not yield. */
 	public onWrite?: (key: string, isAnswered: boolean) => void;
+	/** True once a session has tried to load from this store. Only then does its deletion count for `health`. */
+	public hasSessions = false;
 	/** The server's budget, if the backend draws on it. */
 	public readonly budget?: RequestBudget;
 	private readonly reads?: ReadLimiter;
@@ -103,7 +108,9 @@ export class Store {
 			return change;
 		};
 		const call = (): Result<Answer<R>> => {
+			this.budget?.unanswered.add(mine);
 			const answer = this.caught("the update", key, () => this.backend.update(key, armed));
+			this.budget?.unanswered.delete(mine);
 			if (answer.success) this.noteAnswer(answer.value, mine.at);
 			else if (isBroken(answer.error.message)) reportBug(platform, answer.error.message);
 			if (sending.get(key) === mine) sending.delete(key);
@@ -112,11 +119,13 @@ export class Store {
 			return answer;
 		};
 		const heard = answerWithin(platform, seconds, call, ended, () => checkSeconds);
-		this.monitor(heard, true);
+		const result = heard ?? this.unanswered("the update", key, began);
+		// A cancelled update does not show that writes work.
+		this.monitor(key, result, { isWrite: !result.success || result.value.wrote }, true);
 		if (heard !== undefined) return heard;
 		if (operation !== undefined) operation.timeouts += 1;
 		this.onWrite?.(key, false);
-		return this.unanswered("the update", key, began);
+		return result;
 	}
 
 	/** Reads the record, bypassing the cache. Yields, with the same timeout as {@link update}. Does not throw. */
@@ -181,12 +190,22 @@ export class Store {
 		platform.task.spawn(() => retried(platform, REMOVALS, attempt));
 	}
 
-	/** Runs a backend call with a timeout. `what` names it in errors, as in `the read`. Yields. */
-	public within<R>(what: string, key: string, waiting: Waiting, call: () => Result<R>): Result<R> {
+	/**
+	 * Runs a backend call with a timeout. `what` names it in errors, as in `the read`. Pass `access` unless the call
+	 * counts as a read of this store. Yields.
+	 */
+	public within<R>(
+		what: string,
+		key: string,
+		waiting: Waiting,
+		call: () => Result<R>,
+		access?: Partial<StoreAccess>,
+	): Result<R> {
 		const began = this.platform.clock();
 		const answer = answerWithin(this.platform, this.timeout(waiting), () => this.caught(what, key, call));
-		this.monitor(answer, false);
-		return answer ?? this.unanswered(what, key, began);
+		const result = answer ?? this.unanswered(what, key, began);
+		this.monitor(key, result, access);
+		return result;
 	}
 
 	/** Unix seconds on the store's clock, or a little less; undefined before the first answered write. Does not yield. */
@@ -231,10 +250,25 @@ export class Store {
 		return timeoutOf(waiting, (tries?.timeouts ?? 0) > 0 ? pace.lastLimit() : pace.steadyLimit(), tries);
 	}
 
-	/** Reports a request to `health`. `answer` is undefined after a timeout. A rejected value is not the service's fault. */
-	private monitor(answer: Result<unknown> | undefined, isWrite: boolean): void {
-		const isSuccess = answer !== undefined && (answer.success || answer.error.kind === "rejected");
-		if (this.traits.isDataStore) healthMonitorOf(this.platform).dataStores.record(isSuccess, isWrite);
+	/** Reports a request to `health` and to the server's `StoreWatch`. */
+	private monitor(key: string, result: Result<unknown>, given?: Partial<StoreAccess>, isUpdate = false): void {
+		if (!this.traits.isDataStore) return;
+		const [health, watch] = [healthMonitorOf(this.platform).dataStores, storeWatchOf(this.platform)];
+		const access: StoreAccess = { service: "DataStore", store: this.name, isWrite: false, ...given };
+		if (result.success) {
+			health.record(true, isUpdate);
+			if (access.isWrite) health.allow(access.store);
+			return watch.succeeded(access);
+		}
+		const cause = reasonOf(result.error);
+		const isDenied = denialOf(cause, key) !== undefined;
+		if (isDenied && this.hasSessions) health.deny(this.name);
+		// A rejected value or store is not the service's fault. Nor is the ordered budget, which no load or save needs.
+		const isRejected = isDenied || result.error.kind === "rejected";
+		const isOrdered = access.service === "OrderedDataStore";
+		if (!isOrdered || !(isOrderedThrottled(cause) || this.budget!.lacksOrderedWrites()))
+			health.record(isRejected, isUpdate);
+		if (isDenied || !isRejected) watch.failed(access, key, cause);
 	}
 
 	/** Turns an exception or a missing result into an error, since a custom backend may break its contract. */

@@ -10,7 +10,8 @@ import { Signal, BatonConnection, BatonSignal } from "../util/signal";
  * The state of a Roblox service. It is `"failing"` if Baton's last two requests, or last two writes, failed or timed
  * out, or while it fails the write-ahead log's writes. It is `"ok"` again after 60 s without a failure, or after one
  * success if under 5 % of the recent requests failed. Without further requests, `"failing"` expires after ten minutes
- * for DataStores, and after one for the other services.
+ * for DataStores, and after one for the other services. DataStores are also `"failing"` while sessions cannot load or save
+ * because their store is deleted or denied, but not if only the ordered write budget is used up.
  */
 export type ServiceStatus = "ok" | "failing";
 

@@ -19,6 +19,7 @@ import { KeyWatch } from "./keyWatches";
 import { storedCopy } from "./normalize";
 import { ScannedSession, SessionHost } from "./scannedSession";
 import { LOCK_WAIT_SECONDS, StoreDriver } from "./storeDriver";
+import { watchLoad } from "./warnings/failingLoad";
 
 /** The errors that a retry may fix. */
 const PASSING = new Set<ErrorType>(["roblox", "already_loaded", "unresolved_transaction", "recovery_failed"]);
@@ -54,6 +55,8 @@ interface Caller extends LoadRequest {
 	isLarge?: boolean;
 	/** The reason why the call has no session so far, for the metric `join.seconds`. */
 	failure: ErrorType;
+	/** True if the call was cancelled, superseded or timed out. A shutdown does not count. */
+	isGivenUp?: boolean;
 	readonly thread: thread;
 	readonly answer: Waiter<() => SessionHost | undefined>;
 }
@@ -62,6 +65,7 @@ const nothing = (): undefined => undefined;
 
 function giveUp(caller: Caller, failure: ErrorType): void {
 	caller.failure = failure;
+	caller.isGivenUp = failure !== "profile_closed";
 	caller.answer.resolve(nothing);
 }
 
@@ -98,6 +102,7 @@ export class Loads {
 			answer: new Waiter(platform),
 		};
 		const began = platform.clock();
+		watchLoad(platform, { store: id.name, key }, caller.answer, () => caller.isGivenUp === true);
 		const earlier = this.callers.get(key);
 		this.callers.set(key, caller);
 		if (earlier !== undefined) giveUp(earlier, "player_left");
@@ -136,7 +141,7 @@ export class Loads {
 		if (caller === undefined || caller.answer.resolved) return false;
 		const isGone = coroutine.status(caller.thread) === "dead";
 		if (library.isClosing) giveUp(caller, "profile_closed");
-		else if (this.isOverdue(key, caller)) caller.answer.resolve(nothing);
+		else if (this.isOverdue(key, caller)) giveUp(caller, caller.failure);
 		else if (isGone || this.ask(caller, caller.cancel ?? nothing) === true) giveUp(caller, "player_left");
 		// Read the map again, since the resumed caller may have started a new load.
 		return this.callers.get(key)?.answer.resolved === false;

@@ -1,4 +1,5 @@
 import { isMemoryFull } from "../backend/robloxErrors";
+import { storeWatchOf } from "../backend/storeWatch";
 import { BatonError } from "../errors";
 import { HashMap, Platform } from "../platform/platform";
 import { err, ok, Result } from "../result";
@@ -93,7 +94,7 @@ export class MemoryDriver<T extends defined> {
 		checkColon(this, MemoryDriver);
 		const problem = keyProblem(key);
 		if (problem !== undefined) return { status: "failed", error: this.refusal("read", key, problem) };
-		const answer = this.call((map) => map.GetAsync(key));
+		const answer = this.call(key, false, (map) => map.GetAsync(key));
 		if (!answer.success) return { status: "failed", error: this.failure("read", key, answer) };
 		return answer.value === undefined ? { status: "empty" } : { status: "found", value: answer.value as T };
 	}
@@ -107,7 +108,7 @@ export class MemoryDriver<T extends defined> {
 		ttlSeconds ??= this.ttlSeconds;
 		const problem = keyProblem(key) ?? ttlProblem(ttlSeconds) ?? this.valueProblem(value);
 		if (problem !== undefined) return err(this.refusal("write", key, problem));
-		const answer = this.call((map) => map.SetAsync(key, value, ttlSeconds));
+		const answer = this.call(key, true, (map) => map.SetAsync(key, value, ttlSeconds));
 		if (!answer.success) return err(this.failure("write", key, answer));
 		// `SetAsync` returns true if it overwrote a value.
 		if (!answer.value) return ok("created");
@@ -130,7 +131,7 @@ export class MemoryDriver<T extends defined> {
 		if (problem !== undefined) return err(this.refusal("update", key, problem));
 		/** The last run of `transform`, in any try. */
 		let last: TransformRun<T> = {};
-		const answer = this.call((map) => {
+		const answer = this.call(key, true, (map) => {
 			let run: TransformRun<T> = {};
 			map.UpdateAsync(
 				key,
@@ -157,11 +158,11 @@ export class MemoryDriver<T extends defined> {
 		checkColon(this, MemoryDriver);
 		const problem = keyProblem(key);
 		if (problem !== undefined) return err(this.refusal("removal", key, problem));
-		const answer = this.call((map) => map.RemoveAsync(key));
+		const answer = this.call(key, true, (map) => map.RemoveAsync(key));
 		return answer.success ? ok(undefined) : err(this.failure("removal", key, answer));
 	}
 
-	private call<R>(body: (map: HashMap) => R): ServiceCallResult<R> {
+	private call<R>(key: string, isWrite: boolean, body: (map: HashMap) => R): ServiceCallResult<R> {
 		const { platform, retry, patience } = this;
 		// Only Baton's heartbeat and log maps have `patience`. Their calls are not retried if MemoryStore is full,
 		// since a retry that timed out would hide that error from the caller.
@@ -169,7 +170,12 @@ export class MemoryDriver<T extends defined> {
 		const answer = callService(platform, retry, () => body(this.open()), hooks);
 		// Only calls on the heartbeat and log maps count for `health()`. Polls of other maps still succeed while
 		// MemoryStore is full, and would make it look healthy.
-		if (patience !== undefined) healthMonitorOf(platform).memoryStore.record(answer.success);
+		if (patience === undefined) return answer;
+		healthMonitorOf(platform).memoryStore.record(answer.success);
+		const access = { service: "MemoryStore", store: this.name, isWrite } as const;
+		if (answer.success) storeWatchOf(platform).succeeded(access);
+		// A full MemoryStore is no fault of this map, and the log then moves to the DataStore.
+		else if (!isMemoryFull(answer.reason)) storeWatchOf(platform).failed(access, key, answer.reason);
 		return answer;
 	}
 

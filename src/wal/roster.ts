@@ -1,7 +1,7 @@
 import { Store } from "../backend/store";
 import { Waiting } from "../backend/timeouts";
 import { OrderedStore } from "../platform/platform";
-import { ok } from "../result";
+import { ok, Result } from "../result";
 import { SWEEP, TAILS } from "../util/timing";
 
 /**
@@ -118,14 +118,14 @@ export class Roster {
 	}
 
 	/**
-	 * Runs `body` with a timeout. Returns undefined if it fails, for example on a custom platform without ordered
-	 * stores.
+	 * Runs `body` with a timeout. `key` is the one that it writes, or empty for a read. Returns undefined if it fails,
+	 * for example on a custom platform without ordered stores.
 	 */
 	private call<R>(key: string, body: (roster: OrderedStore) => R, waiting: Waiting = "caller"): R | undefined {
 		const { spills } = this;
-		const answer = spills.within("the roster's call", key, waiting, () =>
-			ok(body(spills.platform.dataStores.GetOrderedDataStore(ROSTER_NAME))),
-		);
+		const send = (): Result<R> => ok(body(spills.platform.dataStores.GetOrderedDataStore(ROSTER_NAME)));
+		const access = { service: "OrderedDataStore", store: ROSTER_NAME, isWrite: key !== "" } as const;
+		const answer = spills.within("the roster's call", key, waiting, send, access);
 		return answer.success ? answer.value : undefined;
 	}
 }

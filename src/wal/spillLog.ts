@@ -1,4 +1,4 @@
-import { Change } from "../backend/backend";
+import { Answer, Change } from "../backend/backend";
 import { isThrottled } from "../backend/robloxErrors";
 import { Store } from "../backend/store";
 import { timeoutOf, Waiting } from "../backend/timeouts";
@@ -150,12 +150,13 @@ export class SpillLog {
 		this.calls.push(call);
 		// Do not use `store.update`: it would queue behind an earlier call, which may hang for longer than a heartbeat
 		// period.
-		const answer = store.within("the update", jobId, waiting, () => {
+		const send = (): Result<Answer<boolean>> => {
 			const updated = store.backend.update(jobId, transform);
 			if (updated.success) store.noteAnswer(updated.value, call.at);
 			this.calls = this.calls.filter((other) => other !== call);
 			return updated;
-		});
+		};
+		const answer = store.within("the update", jobId, waiting, send, { isWrite: true });
 		if (answer.success) return answer.value.report;
 		this.problem = answer.error.message;
 		return undefined;

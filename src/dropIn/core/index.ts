@@ -1,8 +1,9 @@
 // The parts of the core that the drop-in may import. This is not a public API.
 export { cachedKeysOf } from "../../backend/cachedKeys";
 export { UpdateAnswer } from "../../backend/dataStore";
-export { checkKey, checkName, CLOCK_KEY, DEFAULT_SCOPE } from "../../backend/limits";
+export { checkKey, checkName, CLOCK_KEY, DEFAULT_SCOPE, RESERVED_PREFIX } from "../../backend/limits";
 export { robloxErrorKind } from "../../backend/robloxErrors";
+export { storeWatchOf } from "../../backend/storeWatch";
 export { jsonBytes, LARGE_BYTES } from "../../backend/throughput";
 export { Waiting } from "../../backend/timeouts";
 export { MAX_DEPTH } from "../../data/check/sizeInfo";
@@ -44,6 +45,7 @@ export {
 	withTemplate,
 	withWholeLists,
 } from "../../shareWith/rawRecord";
+export { TAILS_NAME } from "../../wal/generation";
 export { dataStoreLogUsersOf, isLogStore } from "../../wal/logStore";
 export { NESTED_CURE } from "../../transaction/whileReserved";
 export { checkColon, checkDot } from "../../util/callStyle";

@@ -58,6 +58,7 @@ export class Acquirer<T extends object> {
 	 */
 	public acquire(request: LockRequest): Result<Acquisition> {
 		const { store } = this.context;
+		store.hasSessions = true;
 		const wait = new LockWait(this.context, request);
 		// Remembers what the last try that wrote did to the record. If that try's response is lost, the retry finds its
 		// own lock and writes nothing, so it reports this instead.
@@ -195,7 +196,10 @@ export class Acquirer<T extends object> {
 		store.platform.task.spawn(() => {
 			let isReported = false;
 			while (!operation.isOver) {
-				const answer = store.update(key, "nobody", asTransform(decide), operation);
+				const isHeldBack = isReported && store.budget?.isCrowded() === true;
+				const answer = isHeldBack
+					? store.throttled(key)
+					: store.update(key, "nobody", asTransform(decide), operation);
 				if (answer.success || operation.isOver) break;
 				const { kind, retryable, message } = answer.error;
 				// Retrying cannot help without API access, or after Roblox has ended this server's requests.

@@ -251,6 +251,8 @@ export class WriteQueue {
 			this.sending === undefined && this.worker.isRunning,
 			"a profile makes one write at a time, in its queue",
 		);
+		const isInBackground = this.state.kind === "writing" && this.isReported && this.asked.isEmpty();
+		if (isInBackground && store.budget?.isCrowded() === true) return store.throttled(key);
 		const { platform } = this;
 		const at = platform.clock();
 		const ended = new Waiter<undefined>(platform);

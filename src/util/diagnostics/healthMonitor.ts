@@ -23,6 +23,8 @@ export class ServiceMonitor {
 	private failedWrites = 0;
 	private failedAt = -math.huge;
 	private recoveredAt = -math.huge;
+	/** The deleted or denied stores that sessions need, each with the time of its last error. */
+	private readonly deniedAt = new Map<string, number>();
 	/** The numbers of recent requests and failures as of `at`. They decay exponentially. */
 	private recent = { at: -math.huge, total: 0, failed: 0 };
 
@@ -49,7 +51,17 @@ export class ServiceMonitor {
 		this.recoveredAt = this.clock() + RECOVERY_SECONDS;
 	}
 
+	/** Makes the status `"failing"` until `allow` is called for this store, or the error expires. */
+	public deny(store: string): void {
+		this.deniedAt.set(store, this.clock());
+	}
+
+	public allow(store: string): void {
+		this.deniedAt.delete(store);
+	}
+
 	public status(): "ok" | "failing" {
+		for (const [, at] of this.deniedAt) if (this.clock() - at < this.expirySeconds) return "failing";
 		return this.hasFailedInARow() || this.clock() < this.recoveredAt ? "failing" : "ok";
 	}
 

@@ -231,8 +231,9 @@ const GAME_CODE = {
 /** Loads and saves */
 const SESSIONS = {
 	/**
-	 * A profile could not be loaded. Its record is unchanged.
-	 * @fix Look up the type under [Errors](reference/errors.md#errors).
+	 * A profile could not be loaded. Its record is unchanged. A drop-in also logs this once for a load whose requests are
+	 * still failing after two minutes, or when it is cancelled after 30 s.
+	 * @fix Look up the type under [Errors](reference/errors.md#errors). For failing requests, see [Outages](outages.md).
 	 */
 	load_failed: "error",
 	/**
@@ -348,6 +349,13 @@ const PROTECTION = {
 	 * servers during an outage.
 	 */
 	log_failing: "error",
+	/**
+	 * A DataStore is deleted or denied, or one of Baton's own stores keeps failing while others work. Without `CKTails`,
+	 * a crash locks out that server's players. The warning repeats at most every five minutes for each store.
+	 * @fix Restore a deleted store in the Data Stores Manager, within 30 days. If one is throttled, check
+	 * [the quotas](quotas.md#quotas). `CKServers` shares the ordered write budget with your leaderboards.
+	 */
+	store_failing: "error",
 	/**
 	 * After a failure, changes are still neither saved nor logged. This repeats with their age: at 30 s or later,
 	 * whenever it has doubled, and at least every 5 minutes.

@@ -1,0 +1,28 @@
+import { Platform } from "../platform/platform";
+import { answerWithin } from "../util/threads/timeLimit";
+import { clockKeyOf } from "./limits";
+
+/** One kind of request to one store. */
+export interface StoreAccess {
+	readonly service: "DataStore" | "OrderedDataStore" | "MemoryStore";
+	readonly store: string;
+	readonly isWrite: boolean;
+}
+
+/** Probes use a scope that nothing else reads or lists. */
+const SCOPE = "CKProbe";
+/** The timeout of a probe, and the life of its MemoryStore key. */
+export const PROBE_SECONDS = 10;
+
+/** Returns true if a small request of this kind succeeds. Use it only on Baton's own stores. Yields. */
+export function probe(platform: Platform, { service, store, isWrite }: StoreAccess): boolean {
+	const { dataStores, memoryStores } = platform;
+	const key = clockKeyOf(platform.jobId);
+	const request = (): void => {
+		if (service === "OrderedDataStore") dataStores.GetOrderedDataStore(store, SCOPE).SetAsync(key, 0);
+		else if (service === "MemoryStore") memoryStores.GetHashMap(store).UpdateAsync(key, () => 0, PROBE_SECONDS);
+		else if (isWrite) dataStores.GetDataStore(store, SCOPE).UpdateAsync(key, () => $tuple(0));
+		else dataStores.GetDataStore(store, SCOPE).GetAsync(key, platform.uncachedRead);
+	};
+	return answerWithin(platform, PROBE_SECONDS, () => pcall(request)[0]) === true;
+}

@@ -1,0 +1,98 @@
+import { simulate } from "../../../kit/cloud/simulate";
+import { editing, escrow, trade } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
+import { must } from "../assertions";
+import { Coins, Game } from "../game";
+
+const COUNT = 100;
+/** The game's own updates per minute, of a budget of 100. */
+const OWN_UPDATES = 60;
+
+/** Prepares work on a server, and returns the function that does piece number `index` of it. */
+type Work = (lobby: Game) => (index: number) => unknown;
+
+const earn = editing((data: Coins) => ((data as Writable<Coins>).coins += 1));
+
+function opened<P extends defined>(open: (key: string) => P): Array<P> {
+	const profiles = new Array<P>();
+	for (const index of $range(0, COUNT)) profiles.push(open(`Key_${index}`));
+	return profiles;
+}
+
+const WORK: Record<string, Work> = {
+	"failed loads": (lobby) => (index) => lobby.driver.load(index),
+	releases: (lobby) => {
+		const profiles = opened((key) => lobby.load(key));
+		return (index) => profiles[index].update(earn).success && profiles[index].release();
+	},
+	"a drop-in's releases and messages": ({ server }) => {
+		const store = server.run(() => create(server.platform).New("Other", { coins: 0 }));
+		const profiles = opened((key) => server.run(() => store.StartSessionAsync(key)));
+		return (index) => {
+			profiles[index].Data.coins += 1;
+			profiles[index].EndSession();
+			store.MessageAsync(`Friend_${index}`, {});
+		};
+	},
+	messages: ({ driver }) => {
+		const gift = driver.message<number>("gift", earn);
+		return (index) => gift.send(index, 1);
+	},
+	"lockless edits": (lobby) => (index) => {
+		const guild = lobby.driver.lockless(`Guild_${index}`).unwrap();
+		guild.update(earn);
+		guild.close();
+	},
+	"trades and transactions": (lobby) => {
+		const profiles = opened((key) => lobby.load(key));
+		return (index) => {
+			if (index % 2 === 1) return;
+			const [a, b] = [profiles[index], profiles[index - 1]];
+			if (index % 4 === 0) trade(a, b, () => [{ coins: 1 }, { coins: 2 }]);
+			else lobby.driver.transaction([a, b], () => [{ coins: 1 }, { coins: 2 }]);
+			lobby.start(() => a.release());
+			b.release();
+		};
+	},
+	escrows: (lobby) => {
+		const guilds = lobby.another("Guilds").driver;
+		const bank = lobby.run(() => escrow(lobby.driver, guilds, "bank", { take: () => 1, decide: () => 1 }));
+		const profile = lobby.load();
+		return (index) => bank.run(profile, `Guild_${index}`, 1);
+	},
+};
+
+export = () => {
+	describe("after five minutes in which every request succeeds too late, a small server stops retrying its", () => {
+		for (const [name, work] of pairs(WORK)) {
+			it(`${name} [long]`, () => {
+				simulate({ switches: { otherPlayers: 1000 } }, (world) => {
+					const lobby = new Game(world);
+					const { server } = lobby;
+					const begin = work(lobby);
+					server.join(1000);
+					const own = server.platform.dataStores.GetDataStore("Own");
+					const updateOwn = (): void => {
+						server.task.delay(60 / OWN_UPDATES, updateOwn);
+						pcall(() => own.UpdateAsync(`${math.floor(world.now()) % 50}`, () => $tuple(1)));
+					};
+					server.spawn(updateOwn);
+					world.wait(200);
+					const endsAt = world.now() + 300;
+					world.faults.add({ service: "DataStore", effect: "delay", seconds: 45, until: endsAt });
+					for (const index of $range(1, COUNT)) {
+						lobby.start(() => begin(index));
+						world.wait(1);
+					}
+					const since = endsAt + 900;
+					world.wait(since + 300 - world.now());
+					const left = world.trace
+						.select({ service: "DataStore", since })
+						.filter(({ store }) => store !== "Own");
+					// Sweeps and the renewal of a lock go on.
+					must(left.size() <= 15, `the server still makes ${left.size()} requests in five minutes`);
+				});
+			});
+		}
+	});
+};
