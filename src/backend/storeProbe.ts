@@ -9,20 +9,19 @@ export interface StoreAccess {
 	readonly isWrite: boolean;
 }
 
-/** Probes use a scope that nothing else reads or lists. */
-const SCOPE = "CKProbe";
+/** The scope of all probes, which nothing else reads or lists. Also the name of a store that only probes use. */
+export const PROBE_NAME = "CKProbe";
 /** The timeout of a probe, and the life of its MemoryStore key. */
 export const PROBE_SECONDS = 10;
 
-/** Returns true if a small request of this kind succeeds. Use it only on Baton's own stores. Yields. */
+/** Returns true if a small request of this kind succeeds. For an OrderedDataStore, it uses a standard one. Yields. */
 export function probe(platform: Platform, { service, store, isWrite }: StoreAccess): boolean {
 	const { dataStores, memoryStores } = platform;
 	const key = clockKeyOf(platform.jobId);
 	const request = (): void => {
-		if (service === "OrderedDataStore") dataStores.GetOrderedDataStore(store, SCOPE).SetAsync(key, 0);
-		else if (service === "MemoryStore") memoryStores.GetHashMap(store).UpdateAsync(key, () => 0, PROBE_SECONDS);
-		else if (isWrite) dataStores.GetDataStore(store, SCOPE).UpdateAsync(key, () => $tuple(0));
-		else dataStores.GetDataStore(store, SCOPE).GetAsync(key, platform.uncachedRead);
+		if (service === "MemoryStore") memoryStores.GetHashMap(store).UpdateAsync(key, () => 0, PROBE_SECONDS);
+		else if (isWrite) dataStores.GetDataStore(store, PROBE_NAME).UpdateAsync(key, () => $tuple(0));
+		else dataStores.GetDataStore(store, PROBE_NAME).GetAsync(key, platform.uncachedRead);
 	};
 	return answerWithin(platform, PROBE_SECONDS, () => pcall(request)[0]) === true;
 }

@@ -3,22 +3,25 @@ import { logWarning } from "../util/diagnostics/warnings";
 import { perPlatform } from "../util/perPlatform";
 import { Signal } from "../util/signal";
 import { denialOf, isThrottled } from "./robloxErrors";
-import { probe, PROBE_SECONDS, StoreAccess } from "./storeProbe";
+import { probe, PROBE_NAME, PROBE_SECONDS, StoreAccess } from "./storeProbe";
 
-/** Baton's own stores, each with another store of its service that shows whether that service works. */
-const COMPARED_WITH: Readonly<Record<string, string | undefined>> = {
-	"DataStore CKTails": "CKMarkers",
-	"DataStore CKMarkers": "CKTails",
-	"DataStore CKStock": "CKTails",
-	"DataStore CKAnswers": "CKTails",
-	"OrderedDataStore CKServers": "CKTails",
-	"MemoryStore CKTails": "CKPresence",
+/**
+ * Baton's own stores, each with the most that a probe may do there. Baton retries its failed writes of the others at
+ * least every 30 s, so those need no probe.
+ */
+const OWN_STORES: Readonly<Record<string, "write" | "read" | "nothing" | undefined>> = {
+	"DataStore CKStock": "write",
+	"DataStore CKAnswers": "write",
+	"DataStore CKTails": "read",
+	"DataStore CKMarkers": "read",
+	"OrderedDataStore CKServers": "nothing",
+	"MemoryStore CKTails": "nothing",
 };
 /**
- * Seconds from a store's first error to the first probe, and the number of probes. One successful probe of the other
- * store would prove little in a partial outage.
+ * A check begins `after` seconds from a store's first error, and has several `rounds`, because one successful probe
+ * proves little in a partial outage. It ends if the store has not failed for `recent` seconds.
  */
-const CHECK = { after: 50, probes: 5 };
+const CHECK = { after: 40, rounds: 6, recent: 45 };
 /** The fewest seconds between two warnings about one store. */
 const REPEAT_SECONDS = 300;
 
@@ -33,6 +36,8 @@ const CURES = {
 interface Suspicion {
 	access: StoreAccess;
 	cause: string;
+	/** The time of the last failure, on the platform's clock. */
+	at: number;
 }
 
 const nameOf = ({ service, store }: StoreAccess): string => `${service} ${store}`;
@@ -63,34 +68,43 @@ export class StoreWatch {
 		this.onFailure.fire(access, key, cause);
 		const name = nameOf(access);
 		const denial = denialOf(cause, key);
-		if (denial !== undefined) return this.warn(access, denial, cause);
-		if (COMPARED_WITH[name] === undefined || this.reported.has(name)) return;
-		const suspicion = this.suspects.get(name) ?? { access, cause };
+		if (denial !== undefined) return this.report(access, denial, cause);
+		if (OWN_STORES[name] === undefined || this.reported.has(name)) return;
+		const suspicion = this.suspects.get(name) ?? { access, cause, at: 0 };
+		suspicion.at = this.platform.clock();
 		if (access.isWrite) [suspicion.access, suspicion.cause] = [access, cause];
 		if (!this.suspects.has(name)) this.platform.task.delay(CHECK.after, () => this.check(name, suspicion));
 		this.suspects.set(name, suspicion);
 	}
 
-	/** Warns if the suspected store fails every probe, while the store that it is compared with fails none. Yields. */
+	/** Warns if the suspected store goes on failing, while every probe of another store succeeds. Yields. */
 	private check(name: string, suspicion: Suspicion): void {
 		const { platform, suspects } = this;
-		const service = suspicion.access.service === "MemoryStore" ? "MemoryStore" : "DataStore";
-		const isOpen = (): boolean => suspects.get(name) === suspicion;
-		const failsAlone = (): boolean =>
-			!probe(platform, suspicion.access) &&
-			probe(platform, { ...suspicion.access, service, store: COMPARED_WITH[name]! });
-		let probes = 0;
-		for (let dueAt = platform.clock(); probes < CHECK.probes && isOpen() && failsAlone(); probes++) {
-			dueAt += PROBE_SECONDS;
-			platform.task.wait(math.max(0, dueAt - platform.clock()));
+		const began = platform.clock();
+		const isCurrent = (): boolean => suspects.get(name) === suspicion;
+		const stillFails = (): boolean => isCurrent() && platform.clock() - suspicion.at <= CHECK.recent;
+		let rounds = 0;
+		while (rounds < CHECK.rounds && isCurrent()) {
+			this.retest(name, suspicion);
+			if (!stillFails() || !probe(platform, { ...suspicion.access, store: PROBE_NAME })) break;
+			rounds += 1;
+			platform.task.wait(math.max(0, began + rounds * PROBE_SECONDS - platform.clock()));
 		}
-		if (!isOpen()) return;
-		suspects.delete(name);
 		const { access, cause } = suspicion;
-		if (probes === CHECK.probes) this.warn(access, isThrottled(cause) ? "throttled" : "failing", cause);
+		if (rounds === CHECK.rounds && stillFails())
+			this.report(access, isThrottled(cause) ? "throttled" : "failing", cause);
+		if (isCurrent()) suspects.delete(name);
 	}
 
-	private warn(access: StoreAccess, problem: keyof typeof CURES, cause: string): void {
+	/** Probes a suspected store, whose next request may be minutes away. Yields. */
+	private retest(name: string, suspicion: Suspicion): void {
+		if (OWN_STORES[name] === "nothing") return;
+		const access = { ...suspicion.access, isWrite: suspicion.access.isWrite && OWN_STORES[name] === "write" };
+		if (probe(this.platform, access)) this.succeeded(access);
+		else suspicion.at = this.platform.clock();
+	}
+
+	private report(access: StoreAccess, problem: keyof typeof CURES, cause: string): void {
 		const { platform, reported } = this;
 		const { service, store } = access;
 		if (reported.has(nameOf(access))) return;

@@ -2,6 +2,9 @@ import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { health } from "../../../src";
+import { dataStoreBackend } from "../../../src/backend/dataStore";
+import { Store, StoreClock } from "../../../src/backend/store";
+import { Archive, ARCHIVE_STORE } from "../../../src/escrow/archive";
 import { expectText, holds, must, same } from "../assertions";
 import { Game, KEY, play, STORE } from "../game";
 
@@ -74,6 +77,24 @@ export = () => {
 				world.faults.add({ service: "DataStore", store: "CKMarkers", effect: "failBefore", durableOnly: true });
 				lobby.start(() => lobby.driver.transaction(profiles, (all) => all.map(() => ({ coins: 1 }))));
 				expectText(warningAfterFirstError(lobby, "CKMarkers"), '"CKMarkers"');
+			});
+		});
+
+		it("names CKAnswers if only its writes fail, although the next write is far away", () => {
+			play((lobby, world) => {
+				const { platform } = lobby.server;
+				const backend = dataStoreBackend({ platform, store: ARCHIVE_STORE });
+				const archive = new Archive(
+					new Store(ARCHIVE_STORE, platform, backend, new StoreClock(platform.clock)),
+				);
+				world.faults.add({
+					service: "DataStore",
+					store: ARCHIVE_STORE,
+					effect: "failBefore",
+					durableOnly: true,
+				});
+				lobby.run(() => archive.keep(new Map([["request", 1]])));
+				expectText(warningAfterFirstError(lobby, ARCHIVE_STORE), '"CKAnswers"');
 			});
 		});
 
