@@ -202,8 +202,9 @@ export class Store {
 		access?: Partial<StoreAccess>,
 	): Result<R> {
 		const began = this.platform.clock();
-		const answer = answerWithin(this.platform, this.timeout(waiting), () => this.caught(what, key, call));
-		const result = answer ?? this.unanswered(what, key, began);
+		const name = access?.store;
+		const answer = answerWithin(this.platform, this.timeout(waiting), () => this.caught(what, key, call, name));
+		const result = answer ?? this.unanswered(what, key, began, name);
 		this.monitor(key, result, access);
 		return result;
 	}
@@ -272,19 +273,18 @@ export class Store {
 	}
 
 	/** Turns an exception or a missing result into an error, since a custom backend may break its contract. */
-	private caught<R>(what: string, key: string, call: () => Result<R>): Result<R> {
+	private caught<R>(what: string, key: string, call: () => Result<R>, name?: string): Result<R> {
 		const [isOk, answer] = pcall(call);
 		if (isOk && answer !== undefined) return answer;
-		return this.unsure(what, key, isOk ? "got no result from the backend" : `threw: ${errorText(answer)}`);
+		return this.unsure(what, key, isOk ? "got no result from the backend" : `threw: ${errorText(answer)}`, name);
 	}
 
-	private unanswered(what: string, key: string, since: number): Err {
+	private unanswered(what: string, key: string, since: number, name?: string): Err {
 		const seconds = string.format("%.0f", this.platform.clock() - since);
-		return this.unsure(what, key, `got no response within ${seconds} s`);
+		return this.unsure(what, key, `got no response within ${seconds} s`, name);
 	}
 
-	private unsure(what: string, key: string, why: string): Err {
-		const { name } = this;
+	private unsure(what: string, key: string, why: string, name = this.name): Err {
 		const message = `Baton: ${what} of "${key}" in store "${name}" ${why}.${MAY_TAKE_EFFECT}`;
 		return err(new BatonError("roblox", message, { store: name, key, kind: "retryable", retryable: true }));
 	}

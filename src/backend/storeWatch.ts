@@ -3,7 +3,7 @@ import { logWarning } from "../util/diagnostics/warnings";
 import { perPlatform } from "../util/perPlatform";
 import { Signal } from "../util/signal";
 import { denialOf, isThrottled } from "./robloxErrors";
-import { probe, PROBE_NAME, PROBE_SECONDS, StoreAccess } from "./storeProbe";
+import { probe, PROBE_NAME, StoreAccess } from "./storeProbe";
 
 /**
  * Baton's own stores, each with the most that a probe may do there. Baton retries its failed writes of the others at
@@ -18,17 +18,18 @@ const OWN_STORES: Readonly<Record<string, "write" | "read" | "nothing" | undefin
 	"MemoryStore CKTails": "nothing",
 };
 /**
- * A check begins `after` seconds from a store's first error, and has several `rounds`, because one successful probe
+ * A check begins `after` seconds from a store's first error, and has several `rounds` of `period` seconds, because one successful probe
  * proves little in a partial outage. It ends if the store has not failed for `recent` seconds.
  */
-const CHECK = { after: 40, rounds: 6, recent: 45 };
+const CHECK = { after: 40, rounds: 6, period: 10, recent: 45 };
 /** The fewest seconds between two warnings about one store. */
 const REPEAT_SECONDS = 300;
 
 const CURES = {
-	deleted: "has been deleted. Restore it in the Data Stores Manager, or stop using it unless it is Baton's",
+	deleted: "has been deleted. Restore it in the Data Stores Manager",
 	denied: "is denied to this server. Check that the place is published, and runs on a server that may use DataStores",
-	throttled: "keeps being throttled while other stores work, and Baton needs it. Make fewer requests of that kind",
+	throttled:
+		"keeps being throttled while other stores work, and Baton needs it. Use less of the quota that the error names",
 	failing: "keeps failing while other stores work, and Baton needs it. If that lasts, tell Roblox's support",
 };
 
@@ -88,7 +89,7 @@ export class StoreWatch {
 			this.retest(name, suspicion);
 			if (!stillFails() || !probe(platform, { ...suspicion.access, store: PROBE_NAME })) break;
 			rounds += 1;
-			platform.task.wait(math.max(0, began + rounds * PROBE_SECONDS - platform.clock()));
+			platform.task.wait(math.max(0, began + rounds * CHECK.period - platform.clock()));
 		}
 		const { access, cause } = suspicion;
 		if (rounds === CHECK.rounds && stillFails())

@@ -6,7 +6,7 @@ import { dataStoreBackend } from "../../../src/backend/dataStore";
 import { Store, StoreClock } from "../../../src/backend/store";
 import { Archive, ARCHIVE_STORE } from "../../../src/escrow/archive";
 import { expectText, holds, must, same } from "../assertions";
-import { Game, KEY, play, STORE } from "../game";
+import { Game, GameOptions, KEY, play, STORE } from "../game";
 
 const DELETED = "DataStoreService: DatastoreDeleted: The data store was deleted. API: UpdateAsync";
 const DENIALS = [DELETED, "DataStoreService: OperationNotAllowed: Operations are blocked.", "509: Not allowed"];
@@ -27,11 +27,11 @@ function warningAfterFirstError(lobby: Game, store: string): string {
 }
 
 /** Starts a server with one player who earns a coin every 10 s. */
-function startPlaying(world: World): Game {
-	const lobby = new Game(world).attach();
+function startPlaying(world: World, driver: GameOptions["driver"] = {}): Game {
+	const lobby = new Game(world, { driver }).attach();
 	lobby.server.spawn(() => {
-		const profile = lobby.driver.waitForProfile(lobby.server.join(7));
-		while (profile.success && profile.value.increment("coins", 1).success) world.wait(10);
+		const loaded = lobby.driver.waitForProfile(lobby.server.join(7));
+		while (loaded.success && loaded.value.increment("coins", 1).success) world.wait(10);
 	});
 	return lobby;
 }
@@ -124,6 +124,21 @@ export = () => {
 				});
 			}
 		}
+
+		it("is not logged while a whole service is slow [long]", () => {
+			for (const service of ["DataStore", "MemoryStore"] as const) {
+				for (const seconds of [0.8, 1.5, 3, 8, 20]) {
+					simulate({}, (world) => {
+						world.faults.add({ service, effect: "delay", seconds });
+						const lobby = startPlaying(world, {
+							logStore: service === "DataStore" ? "dataStore" : undefined,
+						});
+						world.wait(600);
+						same(warningsOf(lobby).join(), "", `the warnings if the ${service} takes ${seconds} s`);
+					});
+				}
+			}
+		});
 
 		it("is not logged while a share of all requests fails [long]", () => {
 			for (const chance of [0.01, 0.1, 0.3, 0.5, 0.7, 0.9]) {
@@ -229,7 +244,7 @@ export = () => {
 						world.wait(5);
 						same(statusOf(lobby), "ok", `the status at ${world.now()} s`);
 					}
-					expectText(warningsOf(lobby)[0], '"CKServers"');
+					expectText(warningsOf(lobby)[0], 'the OrderedDataStore "CKServers"', 'in store "CKServers"');
 					world.faults.add({ service: "DataStore", effect: "failBefore" });
 					lobby.start(() => lobby.driver.get(7)!.save());
 					world.waitUntil(() => statusOf(lobby) === "failing", 10);
