@@ -7,6 +7,9 @@ export const MAX_ENDED = 20;
  */
 export const SPARE_REQUESTS = 1;
 
+/** How far a count may rise in half of a long run. A rare event can set an optional field, or log a new kind of warning. */
+export const SPARE_ENTRIES = 2;
+
 /** The most heap that Baton may use at the end, with full caches. It catches strings and closures, which have no count. */
 export const MAX_HEAP_KB = 1024;
 

@@ -4,6 +4,7 @@ export interface Plan {
 	readonly option?: "logStore" | "shareWith" | "httpBackend";
 	readonly seed: number;
 	readonly rounds: number;
+	readonly seats: number;
 	/** How long all seats are taken in each round. */
 	readonly busySeconds: number;
 	/** The mean length of a visit. */
@@ -11,7 +12,7 @@ export interface Plan {
 }
 
 type Setup = Pick<Plan, "api" | "option">;
-type Length = Pick<Plan, "rounds" | "busySeconds" | "visitSeconds">;
+type Length = Pick<Plan, "rounds" | "seats" | "busySeconds" | "visitSeconds">;
 
 const PLAIN: ReadonlyArray<Setup> = [{ api: "ProfileService" }, { api: "ProfileStore" }, { api: "driver" }];
 const WITH_OPTIONS: ReadonlyArray<Setup> = [
@@ -22,10 +23,10 @@ const WITH_OPTIONS: ReadonlyArray<Setup> = [
 ];
 
 // The rush and the rest add about 40 minutes to each round.
-const WEEK: Length = { rounds: 28, busySeconds: 19400, visitSeconds: 1500 };
-const DAY: Length = { rounds: 16, busySeconds: 3200, visitSeconds: 900 };
-const HOUR: Length = { rounds: 1, busySeconds: 3600, visitSeconds: 1500 };
-const SHORT: Length = { rounds: 5, busySeconds: 300, visitSeconds: 120 };
+const WEEK: Length = { rounds: 28, seats: 4, busySeconds: 19400, visitSeconds: 1200 };
+const DAY: Length = { rounds: 16, seats: 4, busySeconds: 3000, visitSeconds: 900 };
+const HOUR: Length = { ...WEEK, rounds: 1, busySeconds: 3600 };
+const SHORT: Length = { rounds: 5, seats: 8, busySeconds: 300, visitSeconds: 100 };
 
 function plans(setups: ReadonlyArray<Setup>, length: Length, seed: number): Array<Plan> {
 	return setups.map((setup) => ({ ...setup, ...length, seed }));

@@ -1,4 +1,4 @@
-import { CACHES, MAX_ENDED, MAX_HEAP_KB, SPARE_REQUESTS } from "./limits.ts";
+import { CACHES, MAX_ENDED, MAX_HEAP_KB, SPARE_ENTRIES, SPARE_REQUESTS } from "./limits.ts";
 import type { Counts, Report } from "./report.ts";
 
 /** The rounds in which anything may grow. */
@@ -6,13 +6,11 @@ const FIRST_ROUNDS = 2;
 /** With fewer rounds than these, a count that merely varies would too often look like growth. */
 const ROUNDS_TO_SEE = { steady: 5, slow: 16 };
 
-/**
- * Returns true if a count rises in every round, or if it stays above the first rounds for the whole second half of a
- * long run. The second rule has no tolerance: one entry is enough.
- */
+/** Returns true if a count rises in every round, or stays above the first rounds for the second half of a long run. */
 export function grows(values: ReadonlyArray<number>): boolean {
 	const isSteady = values.slice(1).every((value, round) => value > values[round]!);
-	const isAbove = Math.min(...values.slice(values.length / 2)) > Math.max(...values.slice(0, FIRST_ROUNDS));
+	const rise = Math.min(...values.slice(values.length / 2)) - Math.max(...values.slice(0, FIRST_ROUNDS));
+	const isAbove = rise > SPARE_ENTRIES;
 	return (values.length >= ROUNDS_TO_SEE.steady && isSteady) || (values.length >= ROUNDS_TO_SEE.slow && isAbove);
 }
 

@@ -30,9 +30,10 @@ test("the soak test accepts a healthy run, and names each kind of problem", () =
 	for (const [restOf, problem] of cases) assert.match(problemsWith({}, restOf), problem);
 });
 
-test("a long run shows growth by one entry, but a count that varies is not growth", () => {
+test("a long run shows growth by one entry a day, but neither one step nor a count that varies is growth", () => {
 	const week = (valueOf: (round: number) => number) => Array.from({ length: 28 }, (_, round) => valueOf(round));
-	assert.equal(grows(week((round) => (round < 10 ? 5 : 6))), true);
+	assert.equal(grows(week((round) => Math.floor(round / 4))), true);
+	assert.equal(grows(week((round) => (round < 10 ? 5 : 6))), false);
 	assert.equal(grows(week((round) => (round % 4 < 2 ? 5 : 9))), false);
 	assert.equal(grows(week((round) => (round === 0 ? 5 : 9))), false);
 });

@@ -3,10 +3,11 @@ import { World } from "../../../kit/cloud/world";
 import { Errand } from "./game";
 import { Venue } from "./venue";
 
-const SEATS = 8;
 /** The users from 1 to this id keep returning. All others visit once. */
 const REGULARS = 40;
 const REGULAR_SHARE = 0.3;
+/** Errands also address this many of the newest users, some of whom are still on the server. */
+const RECENT_USERS = 16;
 const TURNS_PER_VISIT = 12;
 /** Each trade has two players, so one who starts this many takes part in three. */
 const TRADES_PER_VISIT = 1.5;
@@ -60,11 +61,11 @@ export class Crowd {
 		while (this.visitors > 0) this.world.wait(5);
 	}
 
-	/** Keeps every seat taken for `seconds`. Does not yield. */
-	public fill(seconds: number, visitSeconds: number): void {
+	/** Keeps `seats` players on the server for `seconds`. Does not yield. */
+	public fill(seats: number, seconds: number, visitSeconds: number): void {
 		const { world, random } = this;
 		const closesAt = world.now() + seconds;
-		for (const _ of $range(1, SEATS)) {
+		for (const _ of $range(1, seats)) {
 			this.start(() => {
 				while (world.now() < closesAt) {
 					const regular = random.integer(1, REGULARS);
@@ -112,7 +113,7 @@ export class Crowd {
 
 	private run(player: Player, name: string, errand: Errand<object>): void {
 		const { random, lastUser } = this;
-		const friend = random.chance(0.5) ? random.integer(1, REGULARS) : lastUser - random.integer(0, 2 * SEATS);
+		const friend = random.chance(0.5) ? random.integer(1, REGULARS) : lastUser - random.integer(0, RECENT_USERS);
 		const serial = ++this.lastSerial;
 		this.venue.act(player, (profile) => this.count(name, errand({ player, profile, friend, serial })));
 	}

@@ -26,6 +26,8 @@ interface Library {
 }
 
 function profileStore(): Library {
+	// Otherwise the `OnSave` listener would turn off the scans between saves.
+	ProfileStore.SetConstant("ON_SAVE_BEFORE_SCAN", 1);
 	const store = ProfileStore.New("Players", newPurse());
 	return {
 		store,
@@ -33,7 +35,7 @@ function profileStore(): Library {
 			const profile = store.StartSessionAsync(key, { Cancel: () => !isWanted() }) as
 				StoreProfile<Purse> | undefined;
 			profile?.OnSessionEnd.Connect(onEnd);
-			profile?.OnSave.Connect(() => (profile.Data.pets.dog += 1));
+			profile?.OnSave.Connect(() => profile.IsActive());
 			profile?.MessageHandler((_, processed) => {
 				profile.Data.coins += 1;
 				processed();

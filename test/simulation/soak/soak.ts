@@ -11,6 +11,7 @@ import { Venue } from "./venue";
 interface Plan extends Setup {
 	readonly seed: number;
 	readonly rounds: number;
+	readonly seats: number;
 	/** How long all seats are taken in each round. */
 	readonly busySeconds: number;
 	readonly visitSeconds: number;
@@ -93,7 +94,7 @@ export class Soak {
 		const { world, plan } = this;
 		const all = troubles.all(plan);
 		const startedAt = world.now();
-		crowd.fill(plan.busySeconds, plan.visitSeconds);
+		crowd.fill(plan.seats, plan.busySeconds, plan.visitSeconds);
 		crowd.start(() => crowd.play(resident, plan.busySeconds, plan.visitSeconds));
 		all.forEach((trouble, index) => {
 			world.wait(startedAt + ((index + 0.3) * plan.busySeconds) / all.size() - world.now());

@@ -8,6 +8,8 @@ local signals = import("signal")
 type Counts = { [string]: number }
 
 local PLAIN_PLACE, TRACKED_PLACE = 1, 2
+-- The heap is smallest for a moment in each cycle of the collector. With more cycles, that size varies less.
+local WEIGHING_CYCLES = 12
 
 local function emit(event: { [string]: any })
 	hostEmit(encode(event))
@@ -64,15 +66,15 @@ end
 -- server would not be enough, because Luau keeps some closures with the compiled code.
 local function endAndWeigh(): number
 	server.world:forgetPast()
-	local beforeKb = collectGarbage(3)
+	local beforeKb = collectGarbage(WEIGHING_CYCLES)
 	server:crash()
 	server.world:forgetPast()
 	census.empty()
-	return beforeKb - collectGarbage(3)
+	return beforeKb - collectGarbage(WEIGHING_CYCLES)
 end
 
 local plan = { api = hostArgument("api"), option = if hostArgument("option") == "" then nil else hostArgument("option") }
-for _, name in { "seed", "rounds", "busySeconds", "visitSeconds" } do
+for _, name in { "seed", "rounds", "seats", "busySeconds", "visitSeconds" } do
 	plan[name] = tonumber(hostArgument(name))
 end
 local soak = load("test", "simulation", "soak", "soak").Soak.new(plan, {
