@@ -22,13 +22,6 @@ const FLOOR = { base: 10, each: 2 };
  */
 const LISTS = { each: 2, spare: 2, seconds: 300 };
 
-/**
- * Background retries are skipped while `updates` or more from the last `seconds` are unanswered, and the budget has less
- * than that left. They would wait in Roblox's queue until they time out, and retrying those late successes would keep
- * the queue full.
- */
-const CROWD = { updates: 10, seconds: 600 };
-
 /** The budget method of DataStoreService. {@link Platform} omits it, because a custom platform may lack it. */
 interface BudgetService {
 	GetRequestBudgetForRequestType(kind: Enum.DataStoreRequestType): number;
@@ -56,8 +49,6 @@ export class RequestBudget {
 	/** The list requests that running erasures may still make. */
 	private claimedLists = 0;
 
-	/** The updates that have no response yet, with their start on the platform's clock. */
-	public readonly unanswered: Set<{ readonly at: number }> = new Set();
 	/** For each driver, the keys that it has yet to release. */
 	public readonly holders: Set<KeyHolder> = new Set();
 	/** The queue for reads of stocks that this server has not counted yet. */
@@ -112,15 +103,12 @@ export class RequestBudget {
 
 	/** Returns true if a request would have to wait in Roblox's queue. Does not yield. */
 	public isEmpty(): boolean {
-		return (this.reported() ?? 1) < 1;
+		return this.isBelow(1);
 	}
 
-	/** Returns true if a background retry should not be sent now (see `CROWD`). Does not yield. */
-	public isCrowded(): boolean {
-		const { unanswered, platform } = this;
-		for (const update of unanswered) if (platform.clock() - update.at > CROWD.seconds) unanswered.delete(update);
-		if (unanswered.size() < CROWD.updates || this.isClosing()) return false;
-		return (this.reported() ?? math.huge) < CROWD.updates;
+	/** Returns true if fewer than `requests` updates can be sent now. Does not yield. */
+	public isBelow(requests: number): boolean {
+		return (this.reported() ?? math.huge) < requests;
 	}
 
 	/** Like {@link isEmpty}, for writes of OrderedDataStores. */

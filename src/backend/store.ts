@@ -74,7 +74,8 @@ export class Store {
 	/**
 	 * Applies `transform` to the record of `key` atomically. Yields; does not throw. Fails after the timeout for
 	 * `waiting`, or once the caller resolves `ended`. The write may still be stored after that, so that a slow store
-	 * makes progress, but the transform no longer runs once `operation` is over.
+	 * makes progress, but the transform no longer runs once `operation` is over. `onLate` is called if the update
+	 * succeeds after this has returned.
 	 *
 	 * Updates of one key are serialized: each waits for the previous one, for at most the timeout of a save.
 	 */
@@ -84,6 +85,7 @@ export class Store {
 		transform: Transform<R>,
 		operation?: Operation,
 		ended?: Waiter<Result<Answer<R>> | undefined>,
+		onLate?: (answer: Answer<R>) => void,
 	): Result<Answer<R>> {
 		const { sending, platform } = this;
 		const began = platform.clock();
@@ -107,14 +109,14 @@ export class Store {
 			if (change.write === undefined) checkSeconds ??= math.clamp(platform.clock() - mine.at, least, seconds);
 			return change;
 		};
+		let isLate = false;
 		const call = (): Result<Answer<R>> => {
-			this.budget?.unanswered.add(mine);
 			const answer = this.caught("the update", key, () => this.backend.update(key, armed));
-			this.budget?.unanswered.delete(mine);
 			if (answer.success) this.noteAnswer(answer.value, mine.at);
 			else if (isBroken(answer.error.message)) reportBug(platform, answer.error.message);
 			if (sending.get(key) === mine) sending.delete(key);
 			this.onWrite?.(key, answer.success);
+			if (isLate && answer.success) onLate?.(answer.value);
 			mine.ended?.resolve(true);
 			return answer;
 		};
@@ -123,6 +125,7 @@ export class Store {
 		// A cancelled update does not show that writes work.
 		this.monitor(key, result, { isWrite: !result.success || result.value.wrote }, true);
 		if (heard !== undefined) return heard;
+		isLate = true;
 		if (operation !== undefined) operation.timeouts += 1;
 		this.onWrite?.(key, false);
 		return result;
@@ -263,7 +266,7 @@ export class Store {
 		}
 		const cause = reasonOf(result.error);
 		const isDenied = denialOf(cause, key) !== undefined;
-		if (isDenied && this.hasSessions) health.deny(this.name);
+		if (isDenied && access.isWrite && this.hasSessions) health.deny(this.name);
 		// A rejected value or store is not the service's fault. Nor is the ordered budget, which no load or save needs.
 		const isRejected = isDenied || result.error.kind === "rejected";
 		const isOrdered = access.service === "OrderedDataStore";
@@ -285,7 +288,7 @@ export class Store {
 	}
 
 	private unsure(what: string, key: string, why: string, name = this.name): Err {
-		const message = `Baton: ${what} of "${key}" in store "${name}" ${why}.${MAY_TAKE_EFFECT}`;
+		const message = `Baton: ${what}${key !== "" ? ` of "${key}"` : ""} in store "${name}" ${why}.${MAY_TAKE_EFFECT}`;
 		return err(new BatonError("roblox", message, { store: name, key, kind: "retryable", retryable: true }));
 	}
 }

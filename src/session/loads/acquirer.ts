@@ -193,13 +193,12 @@ export class Acquirer<T extends object> {
 		const { store } = this.context;
 		const begun = this.begin(key, token);
 		const { backOff, operation } = begun;
+		// Retrying a late success could keep Roblox's queue so full that every try is late.
+		const onLate = (): void => this.finish(begun);
 		store.platform.task.spawn(() => {
 			let isReported = false;
 			while (!operation.isOver) {
-				const isHeldBack = isReported && store.budget?.isCrowded() === true;
-				const answer = isHeldBack
-					? store.throttled(key)
-					: store.update(key, "nobody", asTransform(decide), operation);
+				const answer = store.update(key, "nobody", asTransform(decide), operation, undefined, onLate);
 				if (answer.success || operation.isOver) break;
 				const { kind, retryable, message } = answer.error;
 				// Retrying cannot help without API access, or after Roblox has ended this server's requests.

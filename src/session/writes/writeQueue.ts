@@ -92,11 +92,17 @@ interface Sending {
  */
 type QueueState =
 	| { readonly kind: "idle" }
-	| { readonly kind: "writing" }
+	| { readonly kind: "writing"; readonly write: WriteKind }
 	/** The last try failed. The next begins no earlier than `dueAt` on the platform's clock. */
 	| { readonly kind: "failed"; readonly dueAt: number };
 
-const [IDLE, WRITING]: ReadonlyArray<QueueState> = [{ kind: "idle" }, { kind: "writing" }];
+const IDLE: QueueState = { kind: "idle" };
+
+/**
+ * If a release is stored after its timeout, the retry only confirms that. It waits for up to `seconds` until the budget
+ * has this many `requests`, or such retries could keep Roblox's queue so full that none is answered in time.
+ */
+const CONFIRMATION = { requests: 10, seconds: 1200, pollSeconds: 2 };
 
 /**
  * Runs all writes of one profile in order. Requests that arrive during a write are merged into one more save, and a
@@ -113,6 +119,8 @@ export class WriteQueue {
 	private begun = 0;
 	private steps: ReadonlyArray<() => void> = [];
 	private sending?: Sending;
+	/** Set once a release has been stored after its timeout, until somebody needs it confirmed. */
+	private lateRelease?: { readonly store: Store; readonly at: number };
 	/** True if a background save or renewal was requested. */
 	private isWanted = false;
 	private state = IDLE;
@@ -183,6 +191,7 @@ export class WriteQueue {
 	 */
 	public hurry(patience: Patience = "save"): void {
 		this.backOff.reset();
+		this.lateRelease = undefined;
 		this.retryBy(0);
 		this.overtakeIfLate(patience);
 		this.wake();
@@ -251,8 +260,6 @@ export class WriteQueue {
 			this.sending === undefined && this.worker.isRunning,
 			"a profile makes one write at a time, in its queue",
 		);
-		const isInBackground = this.state.kind === "writing" && this.isReported && this.asked.isEmpty();
-		if (isInBackground && store.budget?.isCrowded() === true) return store.throttled(key);
 		const { platform } = this;
 		const at = platform.clock();
 		const ended = new Waiter<undefined>(platform);
@@ -261,7 +268,10 @@ export class WriteQueue {
 		// has its own timeout.
 		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty()))
 			this.overtakeIfLate(this.asked.every(({ patience }) => patience === "patient") ? "patient" : "save");
-		const answer = store.update(key, waiting, transform, operation, ended);
+		const releases = this.state.kind === "writing" && isRelease(this.state.write);
+		const answer = store.update(key, waiting, transform, operation, ended, ({ wrote }) => {
+			if (releases && wrote) this.lateRelease = { store, at: platform.clock() };
+		});
 		this.sending = undefined;
 		const isSlow = platform.clock() - at >= timeoutOf("save") - MOMENT_SECONDS;
 		this.timeouts = isSlow ? this.timeouts + 1 : 0;
@@ -342,14 +352,24 @@ export class WriteQueue {
 		if (kind === undefined) return false;
 		const pause = this.state.kind === "failed" ? this.state.dueAt - this.platform.clock() : 0;
 		if (pause > 0) this.woken.wait(pause);
+		else if (isRelease(kind) && this.awaitsBudget()) this.woken.wait(CONFIRMATION.pollSeconds);
 		else this.write(kind);
 		return true;
+	}
+
+	private awaitsBudget(): boolean {
+		const { lateRelease } = this;
+		if (lateRelease === undefined || this.isClosing || this.isAwaited()) return false;
+		const { store, at } = lateRelease;
+		return (
+			this.platform.clock() - at < CONFIRMATION.seconds && store.budget?.isBelow(CONFIRMATION.requests) === true
+		);
 	}
 
 	private write(kind: WriteKind): void {
 		this.begun += 1;
 		this.isWanted = false;
-		this.state = WRITING;
+		this.state = { kind: "writing", write: kind };
 		// A custom backend may throw although it must not. This thread must survive that, or nothing would be saved
 		// again.
 		const [isOk, result] = pcall(() => this.host.attempt(kind));

@@ -1,7 +1,7 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { editing, escrow, trade } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
-import { must } from "../assertions";
+import { must, same } from "../assertions";
 import { Coins, Game } from "../game";
 
 const COUNT = 100;
@@ -13,10 +13,20 @@ type Work = (lobby: Game) => (index: number) => unknown;
 
 const earn = editing((data: Coins) => ((data as Writable<Coins>).coins += 1));
 
-function opened<P extends defined>(open: (key: string) => P): Array<P> {
+function opened<P extends defined>(open: (key: string) => P, last = COUNT): Array<P> {
 	const profiles = new Array<P>();
-	for (const index of $range(0, COUNT)) profiles.push(open(`Key_${index}`));
+	for (const index of $range(0, last)) profiles.push(open(`Key_${index}`));
 	return profiles;
+}
+
+/** Makes the game's own code send up to this many updates a minute. */
+function keepUpdating({ server, world }: Game, perMinute: number, mayUpdate = () => true): void {
+	const own = server.platform.dataStores.GetDataStore("Own");
+	const update = (): void => {
+		server.task.delay(60 / perMinute, update);
+		if (mayUpdate()) pcall(() => own.UpdateAsync(`${math.floor(world.now()) % 50}`, () => $tuple(1)));
+	};
+	server.spawn(update);
 }
 
 const WORK: Record<string, Work> = {
@@ -63,20 +73,29 @@ const WORK: Record<string, Work> = {
 };
 
 export = () => {
+	it("a release that is not stored yet is retried although the game keeps the budget nearly empty", () => {
+		simulate({ switches: { otherPlayers: 1000 } }, (world) => {
+			const lobby = new Game(world);
+			const profiles = opened((key) => lobby.load(key), 12);
+			const budget = (): number =>
+				lobby.server.dataStores.GetRequestBudgetForRequestType(Enum.DataStoreRequestType.StandardWrite);
+			keepUpdating(lobby, 600, () => budget() > 5);
+			world.wait(60);
+			lobby.fault({ effect: "hang", until: world.now() + 120 });
+			for (const profile of profiles) lobby.start(() => profile.update(earn).success && profile.release());
+			world.wait(200);
+			for (const { key } of profiles) same(lobby.coins(key), 1, `the stored coins of ${key}`);
+		});
+	});
+
 	describe("after five minutes in which every request succeeds too late, a small server stops retrying its", () => {
 		for (const [name, work] of pairs(WORK)) {
 			it(`${name} [long]`, () => {
 				simulate({ switches: { otherPlayers: 1000 } }, (world) => {
 					const lobby = new Game(world);
-					const { server } = lobby;
 					const begin = work(lobby);
-					server.join(1000);
-					const own = server.platform.dataStores.GetDataStore("Own");
-					const updateOwn = (): void => {
-						server.task.delay(60 / OWN_UPDATES, updateOwn);
-						pcall(() => own.UpdateAsync(`${math.floor(world.now()) % 50}`, () => $tuple(1)));
-					};
-					server.spawn(updateOwn);
+					lobby.server.join(1000);
+					keepUpdating(lobby, OWN_UPDATES);
 					world.wait(200);
 					const endsAt = world.now() + 300;
 					world.faults.add({ service: "DataStore", effect: "delay", seconds: 45, until: endsAt });
