@@ -29,7 +29,7 @@ const WEEK_MARGIN_SECONDS = 1;
 const CLOCK_SECONDS = 60;
 
 /** The publishers of a server's open drivers, which share its budget of ordered writes. */
-const publishersOf = perPlatform(() => new Set<{ writesPerRound(): number }>());
+const publishersOf = perPlatform(() => new Set<{ countUnsent(): number }>());
 
 /** Observes every write of a driver's records, and schedules the updates of its leaderboards. */
 export class Publisher<T extends object> implements RecordFollower {
@@ -59,9 +59,9 @@ export class Publisher<T extends object> implements RecordFollower {
 		this.distrust(userId).runIn(0);
 	}
 
-	/** Returns the number of writes that one round for each user would take. */
-	public writesPerRound(): number {
-		return this.users.size() * this.boards.size();
+	/** Returns the number of scores that have yet to be written. */
+	public countUnsent(): number {
+		return [...this.users].reduce((sum, [, { entries }]) => sum + entries.unsent().size(), 0);
 	}
 
 	public close(): void {
@@ -200,7 +200,7 @@ export class Publisher<T extends object> implements RecordFollower {
 	/** Returns the delay of a retry, which keeps the retries of all users together within the request budgets. */
 	private retrySeconds(): number {
 		const budget = ORDERED_WRITES.base + ORDERED_WRITES.perPlayer * this.platform.players.GetPlayers().size();
-		const writes = [...publishersOf(this.platform)].reduce((sum, each) => sum + each.writesPerRound(), 0);
+		const writes = [...publishersOf(this.platform)].reduce((sum, each) => sum + each.countUnsent(), 0);
 		return math.max(this.users.size() * RETRY_SECONDS_PER_USER, (60 * writes) / (RETRY_SHARE * budget));
 	}
 

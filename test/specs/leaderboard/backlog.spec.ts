@@ -88,6 +88,19 @@ export = () => {
 			drain({ boards: 5, stayers: 40, visitors: 10 }, 2 * 50 + 5));
 	});
 
+	it("a single failed score is retried within seconds, however many boards there are", () => {
+		simulate({}, (world) => {
+			const lobby = new Game(world);
+			for (const index of $range(1, 10))
+				lobby.run(() => leaderboard(lobby.driver, `Board${index}`, ({ coins }) => coins));
+			const { player } = lobby.attach().join();
+			world.faults.add({ service: "DataStore", store: "Board1", effect: "failBefore", count: 1 });
+			lobby.server.leave(player);
+			world.wait(5);
+			same(world.trace.count({ store: "Board1", wrote: true }), 1, "the stored writes");
+		});
+	});
+
 	it("a score that is stored after its timeout is not written again", () => {
 		simulate({}, (world) => {
 			const lobby = new Game(world);
