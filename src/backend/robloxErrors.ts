@@ -115,7 +115,7 @@ export function denialOf(message: string, key: string): "deleted" | "denied" | u
 	// Players can choose keys, such as a guild's name.
 	const text = withoutTail(message.split(`"${key}"`).join(""));
 	if (holds(text, "DatastoreDeleted")) return "deleted";
-	return holds(text, "OperationNotAllowed") || holds(text, ": 509: ") ? "denied" : undefined;
+	return holds(text, "OperationNotAllowed") || holds(`: ${text}`, ": 509: ") ? "denied" : undefined;
 }
 
 /**

@@ -15,12 +15,13 @@ export const PROBE_NAME = "CKProbe";
 const TIMEOUT_SECONDS = { dataStore: 2, memoryStore: 1 };
 const KEY_LIFE_SECONDS = 10;
 
-/** Returns true if a small request of this kind succeeds. For an OrderedDataStore, it uses a standard one. Yields. */
+/** Returns true if a small request of this kind succeeds. That to an OrderedDataStore always writes. Yields. */
 export function probe(platform: Platform, { service, store, isWrite }: StoreAccess): boolean {
 	const { dataStores, memoryStores } = platform;
 	const key = clockKeyOf(platform.jobId);
 	const request = (): void => {
 		if (service === "MemoryStore") memoryStores.GetHashMap(store).UpdateAsync(key, () => 0, KEY_LIFE_SECONDS);
+		else if (service === "OrderedDataStore") dataStores.GetOrderedDataStore(store, PROBE_NAME).SetAsync(key, 0);
 		else if (isWrite) dataStores.GetDataStore(store, PROBE_NAME).UpdateAsync(key, () => $tuple(0));
 		else dataStores.GetDataStore(store, PROBE_NAME).GetAsync(key, platform.uncachedRead);
 	};

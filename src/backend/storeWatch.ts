@@ -6,20 +6,20 @@ import { denialOf, isThrottled } from "./robloxErrors";
 import { probe, PROBE_NAME, StoreAccess } from "./storeProbe";
 
 /**
- * Baton's own stores, each with the most that a probe may do there. Baton retries its failed writes of the others at
- * least every 30 s, so those need no probe.
+ * Baton's own stores, each with the most that a probe may do there. Where probes may not write, Baton itself retries a
+ * failed write at least every 30 s.
  */
 const OWN_STORES: Readonly<Record<string, "write" | "read" | "nothing" | undefined>> = {
 	"DataStore CKStock": "write",
 	"DataStore CKAnswers": "write",
 	"DataStore CKTails": "read",
 	"DataStore CKMarkers": "read",
-	"OrderedDataStore CKServers": "nothing",
+	"OrderedDataStore CKServers": "write",
 	"MemoryStore CKTails": "nothing",
 };
 /**
- * A check begins `after` seconds from a store's first error, and has several `rounds` of `period` seconds, because one successful probe
- * proves little in a partial outage. It ends if the store has not failed for `recent` seconds.
+ * A check begins `after` seconds from a store's first error, and has several `rounds` of `period` seconds, because
+ * one successful probe proves little in a partial outage. It ends if the store has not failed for `recent` seconds.
  */
 const CHECK = { after: 40, rounds: 6, period: 10, recent: 45 };
 /** The fewest seconds between two warnings about one store. */
@@ -41,7 +41,9 @@ interface Suspicion {
 	at: number;
 }
 
-const nameOf = ({ service, store }: StoreAccess): string => `${service} ${store}`;
+type StoreName = Omit<StoreAccess, "isWrite">;
+
+const nameOf = ({ service, store }: StoreName): string => `${service} ${store}`;
 
 /**
  * Warns about a store that is deleted or denied, or one of Baton's own that keeps failing while others work. A quiet
@@ -68,8 +70,7 @@ export class StoreWatch {
 	public failed(access: StoreAccess, key: string, cause: string): void {
 		this.onFailure.fire(access, key, cause);
 		const name = nameOf(access);
-		const denial = denialOf(cause, key);
-		if (denial !== undefined) return this.report(access, denial, cause);
+		this.warnIfDenied(access, key, cause);
 		if (OWN_STORES[name] === undefined || this.reported.has(name)) return;
 		const suspicion = this.suspects.get(name) ?? { access, cause, at: 0 };
 		suspicion.at = this.platform.clock();
@@ -78,16 +79,23 @@ export class StoreWatch {
 		this.suspects.set(name, suspicion);
 	}
 
+	/** Call this instead of {@link failed} for a request that no load waits for. */
+	public warnIfDenied(store: StoreName, key: string, cause: string): void {
+		const denial = denialOf(cause, key);
+		if (denial !== undefined) this.report(store, denial, cause);
+	}
+
 	/** Warns if the suspected store goes on failing, while every probe of another store succeeds. Yields. */
 	private check(name: string, suspicion: Suspicion): void {
 		const { platform, suspects } = this;
 		const began = platform.clock();
 		const isCurrent = (): boolean => suspects.get(name) === suspicion;
 		const stillFails = (): boolean => isCurrent() && platform.clock() - suspicion.at <= CHECK.recent;
+		const service = suspicion.access.service === "MemoryStore" ? "MemoryStore" : "DataStore";
 		let rounds = 0;
 		while (rounds < CHECK.rounds && isCurrent()) {
 			this.retest(name, suspicion);
-			if (!stillFails() || !probe(platform, { ...suspicion.access, store: PROBE_NAME })) break;
+			if (!stillFails() || !probe(platform, { ...suspicion.access, service, store: PROBE_NAME })) break;
 			rounds += 1;
 			platform.task.wait(math.max(0, began + rounds * CHECK.period - platform.clock()));
 		}
@@ -105,7 +113,7 @@ export class StoreWatch {
 		else suspicion.at = this.platform.clock();
 	}
 
-	private report(access: StoreAccess, problem: keyof typeof CURES, cause: string): void {
+	private report(access: StoreName, problem: keyof typeof CURES, cause: string): void {
 		const { platform, reported } = this;
 		const { service, store } = access;
 		if (reported.has(nameOf(access))) return;

@@ -10,6 +10,7 @@ import {
 	Platform,
 	robloxErrorKind,
 	Signal,
+	storeWatchOf,
 	Subject,
 	TIMES,
 	WarningCode,
@@ -130,6 +131,7 @@ export class Library {
 	public fail(message: string, store: string, key: string): void {
 		const { clock, task: taskLibrary } = this.platform;
 		const { CRITICAL_STATE_ERROR_COUNT, CRITICAL_STATE_ERROR_EXPIRE, CRITICAL_STATE_EXPIRE } = this.constants;
+		this.warnIfDenied(message, store, key);
 		this.onError.fire(message, store, key);
 		this.failures = [...this.failures.filter((at) => clock() - at <= CRITICAL_STATE_ERROR_EXPIRE), clock()];
 		const decisive = this.failures[this.failures.size() - CRITICAL_STATE_ERROR_COUNT] as number | undefined;
@@ -141,6 +143,11 @@ export class Library {
 			while (clock() < this.criticalUntil) taskLibrary.wait(this.criticalUntil - clock());
 			this.setCritical(false);
 		});
+	}
+
+	/** Logs `store_failing` if a request's error says that its store is deleted or denied. Does not yield. */
+	public warnIfDenied(message: string, store: string, key: string): void {
+		storeWatchOf(this.platform).warnIfDenied({ service: "DataStore", store }, key, message);
 	}
 
 	/** Logs a warning unless `topic` has had one. Returns true if it did. */

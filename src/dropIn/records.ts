@@ -210,6 +210,7 @@ export class Records {
 		if (live === undefined) return undefined;
 		const [isOk, value, info] = pcall(() => live.GetVersionAsync(key, version));
 		if (isOk) return info !== undefined ? { record: recordOf(value), info } : undefined;
+		this.driver.library.warnIfDenied(tostring(value), this.driver.id.name, key);
 		logWarning(
 			this.driver.library.platform,
 			"request_failed",

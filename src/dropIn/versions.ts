@@ -66,6 +66,7 @@ export class Versions<P> {
 			this.pages ??= this.list();
 			this.unread = table.clone(this.pages?.GetCurrentPage() ?? []);
 		});
+		if (!isOk) this.driver.library.warnIfDenied(tostring(problem), this.driver.id.name, this.key);
 		if (!isOk)
 			logWarning(
 				platform,

@@ -119,13 +119,14 @@ export class Roster {
 
 	/**
 	 * Runs `body` with a timeout. `key` is the one that it writes, or empty for a read. Returns undefined if it fails,
-	 * for example on a custom platform without ordered stores.
+	 * or if a custom platform has no ordered stores.
 	 */
 	private call<R>(key: string, body: (roster: OrderedStore) => R, waiting: Waiting = "caller"): R | undefined {
 		const { spills } = this;
+		if (spills.platform.dataStores.GetOrderedDataStore === undefined) return undefined;
 		const send = (): Result<R> => ok(body(spills.platform.dataStores.GetOrderedDataStore(ROSTER_NAME)));
 		const access = { service: "OrderedDataStore", store: ROSTER_NAME, isWrite: key !== "" } as const;
-		const answer = spills.within("the roster's call", key, waiting, send, access);
+		const answer = spills.within("the request", key, waiting, send, access);
 		return answer.success ? answer.value : undefined;
 	}
 }

@@ -36,7 +36,7 @@ export function watchLoad(
 		if (!isFailing() || (ended.resolved && (seconds < WAIT_SECONDS.givenUp || !isGivenUp()))) return;
 		const text =
 			`Baton: the load of "${key}" in store "${store}" has not succeeded in ${math.round(seconds)} s, because ` +
-			`requests are failing. Check Roblox's status and your quotas. Cause: ${last.cause}`;
+			`requests are failing. Unless store_failing names the cure, check Roblox's status and your quotas. Cause: ${last.cause}`;
 		logWarning(platform, "load_failed", text, { store, key });
 	});
 }

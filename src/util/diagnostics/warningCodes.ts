@@ -350,10 +350,13 @@ const PROTECTION = {
 	 */
 	log_failing: "error",
 	/**
-	 * A DataStore is deleted or denied, or one of Baton's own stores keeps failing while others work. Without `CKTails`,
-	 * a crash locks out that server's players. The warning repeats at most every five minutes for each store.
+	 * A DataStore is deleted or denied, or one of Baton's own stores keeps failing while others work. The warning
+	 * repeats at most every five minutes for each store. Without `CKTails`, a crash locks out that server's players.
+	 * Without `CKMarkers`, transactions and `TradeAsync` fail, which can end their players' sessions. `CKServers` helps
+	 * to find crashed servers, `CKStock` counts stocks, and `CKAnswers` has old answers of escrows.
 	 * @fix Restore a deleted store in the Data Stores Manager, within 30 days. If one is throttled, check
-	 * [the quotas](quotas.md#quotas). `CKServers` shares the ordered write budget with your leaderboards.
+	 * [the quotas](quotas.md#quotas): `CKServers` shares the ordered write budget with your leaderboards. Report other
+	 * lasting errors to Roblox.
 	 */
 	store_failing: "error",
 	/**

@@ -1,9 +1,11 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
-import { World } from "../../../kit/cloud/world";
+import { World, WorldOptions } from "../../../kit/cloud/world";
 import { health } from "../../../src";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
 import { Store, StoreClock } from "../../../src/backend/store";
+import { create } from "../../../src/dropIn/profileStore";
+import { Platform } from "../../../src/platform/platform";
 import { Archive, ARCHIVE_STORE } from "../../../src/escrow/archive";
 import { expectText, holds, must, same } from "../assertions";
 import { Game, GameOptions, KEY, play, STORE } from "../game";
@@ -70,6 +72,42 @@ export = () => {
 				});
 			});
 		}
+
+		it("names CKServers if its first error is that of a sweep's read", () => {
+			play((lobby, world) => {
+				world.faults.add({ service: "DataStore", store: "CKServers", effect: "failBefore", from: 5 });
+				expectText(warningAfterFirstError(lobby, "CKServers"), '"CKServers"');
+				same(world.trace.select({ store: "CKServers", since: 5 })[0].op, "GetSortedAsync", "the first request");
+			});
+		});
+
+		it("names a deleted store that a drop-in only reads", () => {
+			play((lobby, world) => {
+				const library = lobby.run(() => create(lobby.server.platform));
+				for (const store of ["Viewed", "Listed"])
+					world.faults.add({ service: "DataStore", store, effect: "failBefore", message: DELETED });
+				lobby.start(() => library.New("Viewed", {}).GetAsync(KEY));
+				lobby.start(() => library.New("Listed", {}).VersionQuery(KEY).NextAsync());
+				world.wait(100);
+				expectText(warningsOf(lobby).join(), '"Viewed" has been deleted', '"Listed" has been deleted');
+				same(statusOf(lobby), "ok", "the status");
+			});
+		});
+
+		it("is not logged on a platform that has no ordered stores", () => {
+			const connect: WorldOptions["connect"] = ({ dataStores }) => ({
+				dataStores: {
+					GetDataStore(name: string, scope?: string) {
+						return dataStores.GetDataStore(name, scope);
+					},
+				} as Platform["dataStores"],
+			});
+			simulate({ connect }, (world) => {
+				const lobby = startPlaying(world);
+				world.wait(600);
+				same(warningsOf(lobby).join(), "", "the warnings");
+			});
+		});
 
 		it("names CKMarkers if only its writes fail", () => {
 			play((lobby, world) => {
@@ -194,6 +232,15 @@ export = () => {
 				lobby.save(profile);
 				lobby.run(() => lobby.driver.peek("Other")).unwrap();
 				same(statusOf(lobby), "failing", "the status");
+			});
+		});
+
+		it("stays ok if only a read of the players' store is denied", () => {
+			play((lobby) => {
+				lobby.join();
+				lobby.fault({ effect: "failBefore", count: 1, message: DENIALS[1] });
+				lobby.run(() => lobby.driver.peek("Other"));
+				same(statusOf(lobby), "ok", "the status");
 			});
 		});
 
