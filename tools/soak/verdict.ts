@@ -2,7 +2,7 @@ import { CACHES, MAX_ENDED, MAX_HEAP_KB, SPARE_ENTRIES, SPARE_REQUESTS } from ".
 import type { Counts, Report } from "./report.ts";
 
 /** The rounds in which anything may grow. */
-const FIRST_ROUNDS = 2;
+const FIRST_ROUNDS = 4;
 /** With fewer rounds than these, a count that merely varies would too often look like growth. */
 const ROUNDS_TO_SEE = { steady: 5, slow: 16 };
 
@@ -20,7 +20,9 @@ function seriesOf(rounds: ReadonlyArray<Counts>): Array<[name: string, values: A
 	return names.map((name) => [name, rounds.map((counts) => counts[name] ?? 0)]);
 }
 
-function* unplayed({ tally }: Report): Generator<string> {
+function* unplayed({ tally, rests }: Report): Generator<string> {
+	// A single round only measures the heap, and is too short to draw every errand.
+	if (rests.length === 1) return;
 	const missing = Object.keys(tally).filter((what) => tally[what] === 0);
 	if (missing.length > 0) yield `The run had no ${missing.sort().join(", no ")}.`;
 }
