@@ -119,8 +119,11 @@ export class WriteQueue {
 	private begun = 0;
 	private steps: ReadonlyArray<() => void> = [];
 	private sending?: Sending;
-	/** Set once a release has been stored after its timeout, until somebody needs it confirmed. */
-	private lateRelease?: { readonly store: Store; readonly at: number };
+	/**
+	 * Filled in once a release has been stored after its timeout. {@link hurry} replaces it, so that a response to an
+	 * earlier release cannot delay a newer one.
+	 */
+	private lateRelease: { stored?: { readonly store: Store; readonly at: number } } = {};
 	/** True if a background save or renewal was requested. */
 	private isWanted = false;
 	private state = IDLE;
@@ -191,7 +194,7 @@ export class WriteQueue {
 	 */
 	public hurry(patience: Patience = "save"): void {
 		this.backOff.reset();
-		this.lateRelease = undefined;
+		this.lateRelease = {};
 		this.retryBy(0);
 		this.overtakeIfLate(patience);
 		this.wake();
@@ -269,8 +272,9 @@ export class WriteQueue {
 		if (this.state.kind === "writing" && (this.isClosing || !this.asked.isEmpty()))
 			this.overtakeIfLate(this.asked.every(({ patience }) => patience === "patient") ? "patient" : "save");
 		const releases = this.state.kind === "writing" && isRelease(this.state.write);
+		const { lateRelease } = this;
 		const answer = store.update(key, waiting, transform, operation, ended, ({ wrote }) => {
-			if (releases && wrote) this.lateRelease = { store, at: platform.clock() };
+			if (releases && wrote) lateRelease.stored = { store, at: platform.clock() };
 		});
 		this.sending = undefined;
 		const isSlow = platform.clock() - at >= timeoutOf("save") - MOMENT_SECONDS;
@@ -358,9 +362,9 @@ export class WriteQueue {
 	}
 
 	private awaitsBudget(): boolean {
-		const { lateRelease } = this;
-		if (lateRelease === undefined || this.isClosing || this.isAwaited()) return false;
-		const { store, at } = lateRelease;
+		const { stored } = this.lateRelease;
+		if (stored === undefined || this.state.kind !== "failed" || this.isClosing || this.isAwaited()) return false;
+		const { store, at } = stored;
 		return (
 			this.platform.clock() - at < CONFIRMATION.seconds && store.budget?.isBelow(CONFIRMATION.requests) === true
 		);
