@@ -75,7 +75,7 @@ export class Store {
 	 * Applies `transform` to the record of `key` atomically. Yields; does not throw. Fails after the timeout for
 	 * `waiting`, or once the caller resolves `ended`. The write may still be stored after that, so that a slow store
 	 * makes progress, but the transform no longer runs once `operation` is over. `onLate` is called if the update
-	 * succeeds after this has returned.
+	 * succeeds after this call has returned.
 	 *
 	 * Updates of one key are serialized: each waits for the previous one, for at most the timeout of a save.
 	 */

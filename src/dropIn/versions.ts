@@ -66,14 +66,15 @@ export class Versions<P> {
 			this.pages ??= this.list();
 			this.unread = table.clone(this.pages?.GetCurrentPage() ?? []);
 		});
-		if (!isOk) this.driver.library.warnIfDenied(tostring(problem), this.driver.id.name, this.key);
-		if (!isOk)
+		if (!isOk) {
+			this.driver.library.warnIfDenied(tostring(problem), this.driver.id.name, this.key);
 			logWarning(
 				platform,
 				"request_failed",
 				`Baton: the versions of "${this.key}" could not be listed. Try again later. Cause: ${problem}`,
 				{ store: this.driver.id.name, key: this.key },
 			);
+		}
 		this.state = isOk && this.pages?.IsFinished === false ? "idle" : "finished";
 		// Wake the other callers of `NextAsync` later in the frame, so that the one that loaded this page gets its
 		// first entry.

@@ -14,7 +14,7 @@ function summaryOf({ seconds, tally, rests, heapKb }: Report): string {
 	const counts = ["visits", "trades", "purchases", "failed loads", "recovered crashes"];
 	const ended = Math.max(...rests.map((rest) => rest.ended));
 	const played = counts.map((what) => `${tally[what]} ${what}`).join(", ");
-	return `${(seconds / 3600).toFixed(1)} hours, ${played}; at most ${ended} ended profiles, and ${heapKb} KB at the end`;
+	return `${(seconds / 3600).toFixed(1)} hours, ${played}; at most ${ended} ended profiles, and a heap of ${heapKb} KB at the end`;
 }
 
 async function check(place: string, plan: Plan, onProgress: (text: string) => void): Promise<Array<string>> {
