@@ -120,8 +120,8 @@ export class WriteQueue {
 	private steps: ReadonlyArray<() => void> = [];
 	private sending?: Sending;
 	/**
-	 * Filled in once a release has been stored after its timeout. {@link hurry} replaces it, so that a response to an
-	 * earlier release cannot delay a newer one.
+	 * Filled in once a release has been stored after its timeout. {@link release} replaces it, so that the response
+	 * to an earlier release cannot delay a newer one.
 	 */
 	private lateRelease: { stored?: { readonly store: Store; readonly at: number } } = {};
 	/** True if a background save or renewal was requested. */
@@ -170,6 +170,7 @@ export class WriteQueue {
 
 	/** Calls `leave`, which must start the release. Yields until that succeeds, or the quick retries are used up. */
 	public release(leave: () => void): Result<undefined> {
+		this.lateRelease = {};
 		return this.ask(true, "save", leave);
 	}
 
@@ -194,7 +195,7 @@ export class WriteQueue {
 	 */
 	public hurry(patience: Patience = "save"): void {
 		this.backOff.reset();
-		this.lateRelease = {};
+		this.lateRelease.stored = undefined;
 		this.retryBy(0);
 		this.overtakeIfLate(patience);
 		this.wake();
