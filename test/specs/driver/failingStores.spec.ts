@@ -5,7 +5,6 @@ import { health } from "../../../src";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
 import { Store, StoreClock } from "../../../src/backend/store";
 import { create } from "../../../src/dropIn/profileStore";
-import { Platform } from "../../../src/platform/platform";
 import { Archive, ARCHIVE_STORE } from "../../../src/escrow/archive";
 import { expectText, holds, must, same } from "../assertions";
 import { Game, GameOptions, KEY, play, STORE } from "../game";
@@ -100,7 +99,7 @@ export = () => {
 					GetDataStore(name: string, scope?: string) {
 						return dataStores.GetDataStore(name, scope);
 					},
-				} as Platform["dataStores"],
+				},
 			});
 			simulate({ connect }, (world) => {
 				const lobby = startPlaying(world);

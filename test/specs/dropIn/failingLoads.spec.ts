@@ -23,7 +23,7 @@ function withLobby(body: (lobby: Lobby, world: World) => void): void {
 
 export = () => {
 	describe("a drop-in logs load_failed once, with the cause", () => {
-		for (const cancelSeconds of [undefined, math.huge]) {
+		for (const [cancelSeconds] of [[undefined], [math.huge]]) {
 			it(`after two minutes of failing requests, ${cancelSeconds === undefined ? "at its timeout" : "without a timeout"}`, () => {
 				withLobby((lobby, world) => {
 					world.faults.add(OUTAGE);
