@@ -33,7 +33,7 @@ export const CACHES: ReadonlyArray<Cache> = [
 	{ site: "src/leaderboard/boardStore", entries: 800, holds: "100 places of two fields, for each of four lists" },
 	{ site: "src/util/pace answers", entries: 96, holds: "eight latencies for each of up to twelve kinds of call" },
 	{ site: "src/backend/cachedKeys", entries: 2000, holds: "seven fields for each key of the last 30 minutes" },
-	{ site: "src/backend/readLimiter", entries: 200, holds: "four fields for each key that two minutes have read" },
+	{ site: "src/backend/readLimiter", entries: 320, holds: "four fields for each key of a rush, which retries read" },
 	{ site: "src/wal/budget", entries: 100, holds: "the writes of one minute" },
 	{ site: "src/dropIn/library", entries: 100, holds: "the errors of two minutes" },
 ];
