@@ -15,7 +15,7 @@ export const PROBE_NAME = "CKProbe";
 const TIMEOUT_SECONDS = { dataStore: 2, memoryStore: 1 };
 const KEY_LIFE_SECONDS = 10;
 
-/** Returns true if a small request of this kind succeeds. That to an OrderedDataStore always writes. Yields. */
+/** Returns true if a small request of this kind succeeds. A probe of an OrderedDataStore always writes. Yields. */
 export function probe(platform: Platform, { service, store, isWrite }: StoreAccess): boolean {
 	const { dataStores, memoryStores } = platform;
 	const key = clockKeyOf(platform.jobId);

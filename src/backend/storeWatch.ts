@@ -79,7 +79,7 @@ export class StoreWatch {
 		this.suspects.set(name, suspicion);
 	}
 
-	/** Call this instead of {@link failed} for a request that no load waits for. */
+	/** Logs `store_failing` if `cause` says that the store is deleted or denied. {@link failed} does that too. */
 	public warnIfDenied(store: StoreName, key: string, cause: string): void {
 		const denial = denialOf(cause, key);
 		if (denial !== undefined) this.report(store, denial, cause);
