@@ -55,7 +55,11 @@ export function reportTakenLock<T extends object>(
 			: `which has not written it for over ${staleAfter(lock, context)} s`;
 	const endedBy = verdict === "stopped" ? "which has stopped" : staleBy;
 	const why = context.takesAnyLock ? "another play test in Studio" : endedBy;
-	const loss = gap !== undefined ? `. Its unsaved changes may be lost: ${gap}. Check this player's data` : "";
+	const loss =
+		gap !== undefined
+			? `. Its unsaved changes may be lost: ${gap}. It may have had none, for example if the player was idle. ` +
+				"Check this player's data"
+			: "";
 	if (gap !== undefined) metric("tails.uncovered", 1, { cause: "missing" });
 	if (lock.Presence !== undefined) server?.sweep.plan(lock.JobId);
 	logWarning(
