@@ -1,4 +1,14 @@
-import { isAmong, RawRecord, shapeOf, StoredMessage, updatesOf, waitingSentIds, withIds } from "../src/internal";
+import {
+	isAmong,
+	processedSentIds,
+	RawRecord,
+	sentIds,
+	shapeOf,
+	StoredMessage,
+	updateNumberOf,
+	updatesOf,
+	withIds,
+} from "../src/internal";
 
 // Messages for ProfileStore's `MessageHandler` and ProfileService's `GlobalUpdates`. All functions are pure.
 
@@ -8,11 +18,6 @@ export interface WaitingUpdate {
 	readonly message: unknown;
 	/** The `StoredMessage` id, if the admin tools sent the message. */
 	readonly storedId?: string;
-}
-
-/** Returns the ids of the admin tools' messages to a record's handlers, both waiting and processed. */
-export function sentIds({ CKSent = [] }: RawRecord): ReadonlyArray<string> {
-	return CKSent.map(([id]) => id);
 }
 
 export function waitingUpdates(record: RawRecord): ReadonlyArray<WaitingUpdate> {
@@ -28,10 +33,12 @@ export function waitingUpdates(record: RawRecord): ReadonlyArray<WaitingUpdate> 
 		}));
 }
 
-/** Returns the ids of the admin tools' messages that a handler has processed. */
-export function handledIds(record: RawRecord): ReadonlyArray<string> {
-	const waiting = waitingSentIds(record);
-	return sentIds(record).filter((id) => !waiting.includes(id));
+/** Returns the ids of the messages that a record has applied, whether a driver or a handler has received them. */
+export function appliedIds(record: RawRecord): ReadonlyArray<string> {
+	const { Meta, CKSent = [] } = record;
+	// With `receiveShared`, a handler's message gets a second id in the inbox.
+	const isSecondId = (id: string): boolean => CKSent.some(([, number]) => number === updateNumberOf(id));
+	return [...(Meta?.MessageIds ?? []).filter((id) => !isSecondId(id)), ...processedSentIds(record)];
 }
 
 /** Builds the table that a handler receives. Fields go at the top level, so that they can match the game's format. */

@@ -19,6 +19,7 @@ import {
 	readThrough,
 	recordIn,
 	Result,
+	sentIds,
 	shapeOf,
 	staleAfter,
 	StoredLock,
@@ -27,7 +28,7 @@ import {
 	TIMES,
 } from "../src/internal";
 import { DeskStore, LOCK_AGE } from "./deskStore";
-import { sentIds, waitingUpdates } from "./globalUpdates";
+import { waitingUpdates } from "./globalUpdates";
 import { SparseLook } from "./protocol";
 import { answersIn, openRequestsIn } from "./requests";
 import { Holder, Look, Unfinished, WaitingMessage } from "./types";

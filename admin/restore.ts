@@ -20,7 +20,7 @@ import {
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { effectsOf, shardOf, withSerials } from "./escrowEffects";
-import { handledIds } from "./globalUpdates";
+import { appliedIds } from "./globalUpdates";
 import { toIso } from "./isoTime";
 import { lookOf, metaTagsOf, partsOfId } from "./look";
 import { Sparse } from "./protocol";
@@ -48,14 +48,12 @@ function restorationOf(
 	current: StoredRecord | undefined,
 	repeated: boolean,
 ): Restoration {
-	const { MessageIds = [], Inbox = [], TransactionIds = [] } = record.Meta;
-	const known = [...MessageIds, ...Inbox.map(({ Id }) => Id), ...handledIds(record)];
+	const { Inbox = [], TransactionIds = [] } = record.Meta;
+	const known = [...appliedIds(record), ...Inbox.map(({ Id }) => Id)];
 	const now = (repeated ? undefined : (current as RawRecord | undefined)) ?? {};
 	const bought = purchaseIdsOf(record);
 	const takenBack = [
-		...[...(now.Meta?.MessageIds ?? []), ...handledIds(now)].mapFiltered((id) =>
-			isAmong(id, known) ? undefined : partsOfId(id).id,
-		),
+		...appliedIds(now).mapFiltered((id) => (isAmong(id, known) ? undefined : partsOfId(id).id)),
 		...(now.Meta?.TransactionIds ?? []).filter((id) => !TransactionIds.includes(id)),
 		...purchaseIdsOf(now).filter((id) => !bought.includes(id)),
 	];

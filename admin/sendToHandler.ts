@@ -13,6 +13,7 @@ import {
 	RecordInfo,
 	recordIn,
 	Result,
+	sentIds,
 	sessionTopic,
 	StoredMessage,
 	StoredRecord,
@@ -21,7 +22,7 @@ import {
 	withWholeLists,
 } from "../src/internal";
 import { DeskStore } from "./deskStore";
-import { reopenedPlaceholder, sentIds, withoutWaiting, withUpdate } from "./globalUpdates";
+import { reopenedPlaceholder, withoutWaiting, withUpdate } from "./globalUpdates";
 import { holderOf, partsOfId } from "./look";
 import { refusalOfNewKey } from "./newKey";
 import { SendRequest } from "./send";

@@ -1,5 +1,6 @@
 import { Patch, patched } from "../data/diff/patch";
 import { withoutMessages } from "./inbox/inbox";
+import { withIds } from "./inbox/messageIds";
 import { Carried, listIn, withCarried } from "./payload";
 import { StoredLock, StoredRecord } from "./types";
 
@@ -122,5 +123,9 @@ export function withTail(record: StoredRecord, lock: StoredLock, tail: StoredTai
 		const newest = P !== undefined ? patched(list ?? (record.Data as defined), P) : record.Data;
 		return C !== undefined ? withCarried(newest as object, C) : newest;
 	});
-	return isOk ? { ...record, Data: data, Meta: { ...withoutMessages(record, I).Meta, Migrations: M } } : record;
+	if (!isOk) return record;
+	const { Meta } = withoutMessages(record, I);
+	// A reader's copy of the record may be older than a message that the log has applied, so add its id anyway.
+	const MessageIds = I.isEmpty() ? Meta.MessageIds : withIds(Meta.MessageIds ?? [], I);
+	return { ...record, Data: data, Meta: { ...Meta, MessageIds, Migrations: M } };
 }

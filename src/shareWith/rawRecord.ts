@@ -1,3 +1,4 @@
+import { isAmong, withIds } from "../record/inbox/messageIds";
 import { Carried } from "../record/payload";
 import { shapeOf } from "../record/shape";
 import { isUnresolved } from "../record/write";
@@ -19,10 +20,41 @@ export function updatesOf(record: RawRecord): GlobalUpdates {
 	return record.GlobalUpdates ?? [0, []];
 }
 
-/** Returns the ids of the admin tools' messages that still wait for a handler. */
-export function waitingSentIds(record: RawRecord): ReadonlyArray<string> {
-	const waits = (update: number): boolean => updatesOf(record)[1].some(([each]) => each === update);
+/** Returns the ids of the admin tools' messages that still wait for a handler, or whose numbers are in `others`. */
+export function waitingSentIds(record: RawRecord, others: ReadonlyArray<number> = []): ReadonlyArray<string> {
+	const waits = (update: number): boolean =>
+		others.includes(update) || updatesOf(record)[1].some(([each]) => each === update);
 	return (record.CKSent ?? []).mapFiltered(([id, update]) => (waits(update) ? id : undefined));
+}
+
+/** Returns the ids of all messages that the admin tools have sent to a record's handlers. */
+export function sentIds({ CKSent = [] }: RawRecord): ReadonlyArray<string> {
+	return CKSent.map(([id]) => id);
+}
+
+/** Returns the ids of the admin tools' messages that a handler has processed. */
+export function processedSentIds(record: RawRecord): ReadonlyArray<string> {
+	const waiting = waitingSentIds(record);
+	return sentIds(record).filter((id) => !waiting.includes(id));
+}
+
+/** Adds another version's ids to `CKSent`. They get the number 0, since their own may name another update by now. */
+export function withSentIds<R extends RawRecord>(record: R, ids: ReadonlyArray<string>): R {
+	const own = sentIds(record);
+	const missing = ids.filter((id) => !isAmong(id, own));
+	const remembered = withIds([...missing, ...own], []);
+	const added = missing.mapFiltered((id) => (remembered.includes(id) ? ([id, 0] as const) : undefined));
+	return added.isEmpty() ? record : { ...record, CKSent: [...added, ...(record.CKSent ?? [])] };
+}
+
+/**
+ * Keeps the ids of the messages of a key that has no data yet. Baton reads such a key as empty, so the record that it
+ * writes there lacks them, and a repeated send would arrive twice.
+ */
+export function withIdsOfFirstMessages<R extends RawRecord>(written: R, stored: unknown): R {
+	const { Data, CKSent, CKPosted } = recordOf(stored);
+	if (Data !== undefined || (CKSent ?? CKPosted) === undefined) return written;
+	return withSentIds({ ...written, CKSent, CKPosted: written.CKPosted ?? CKPosted }, processedSentIds(written));
 }
 
 /** Merges into `updates` the entries of `stored` that were added or changed since `seen` was read. */

@@ -87,6 +87,26 @@ export const shareWith: ReadonlyArray<RuleMutant> = [
 		),
 	},
 	{
+		name: "a gift that was moved to the inbox also stays in GlobalUpdates",
+		rules: ["S36"],
+		scriptedOnly: "it needs a message with receiveShared",
+		breaks: writesShared((wanted, before) => {
+			const hasMoved = wanted.Meta.Inbox?.some(({ Id }) => Id.find("~update", 1, true)[0] !== undefined) === true;
+			return hasMoved ? { ...wanted, GlobalUpdates: before?.GlobalUpdates } : wanted;
+		}),
+	},
+	{
+		name: "a gift is moved to the inbox before its function has accepted it",
+		rules: ["S36"],
+		scriptedOnly: "it needs a message with receiveShared",
+		breaks: (load) => {
+			const { MessageRules } = load(
+				"src/record/inbox/messageRules",
+			) as typeof import("../../src/record/inbox/messageRules");
+			(MessageRules as unknown as Record<string, Callback>).preview = (_rules, _key, data: object) => data;
+		},
+	},
+	{
 		name: "a text that reads like a marker is not escaped",
 		rules: ["S25"],
 		breaks: (load) => {

@@ -8,7 +8,7 @@ interface Limit {
 }
 
 /** The limit for the messages of one name. */
-const NAME_LIMIT: Limit = { messages: 50, bytes: 16 * 1024 };
+export const NAME_LIMIT: Limit = { messages: 50, bytes: 16 * 1024 };
 /** The limit for a whole inbox. It is higher, so that gifts which a player cannot accept do not block a ban. */
 const INBOX_LIMIT: Limit = { messages: 75, bytes: 22 * 1024 };
 

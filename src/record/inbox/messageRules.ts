@@ -2,7 +2,7 @@ import { storedSize } from "../../backend/throughput";
 import { Validator } from "../../data/check/storable";
 import { DeepReadonly } from "../../data/deepReadonly";
 import { detachedCopy, writableCopy } from "../../editing/copies";
-import { hasSucceeded, runFunction } from "../../editing/functionRun";
+import { hasSucceeded, runFunction, withoutEffect } from "../../editing/functionRun";
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { err, ok, Result } from "../../result";
@@ -114,6 +114,16 @@ export class MessageRules<T extends object> {
 		return { data: current, taken, refused };
 	}
 
+	/**
+	 * Returns the data with `message` applied, or undefined if that fails. Unlike {@link deliver}, it undoes any edits
+	 * that the function makes to open profiles. Does not yield.
+	 */
+	public preview(key: string, data: DeepReadonly<T>, message: StoredMessage): DeepReadonly<T> | undefined {
+		let applied: DeepReadonly<T> | undefined;
+		withoutEffect(this.platform, () => (applied = this.apply(key, data, message)));
+		return applied;
+	}
+
 	/** Returns a record's data with its inbox messages applied. Errors: those of `gate.fromRecord`. */
 	public dataOf(key: string, record: StoredRecord): Result<Delivery<T>> {
 		const opened = this.open(key, record);
@@ -195,7 +205,7 @@ export class MessageRules<T extends object> {
 		warnOnce(
 			this.platform,
 			"message_failed",
-			`Baton: ${what} cannot be applied, so it stays in the inbox. Fix ` +
+			`Baton: ${what} cannot be applied, so it keeps waiting. Fix ` +
 				`the message's function so that it handles this value, and publish. Cause: ${why}`,
 			{ store: this.gate.options.name, key },
 			`${what} in ${this.gate.options.name}`,

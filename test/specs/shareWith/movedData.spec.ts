@@ -1,0 +1,284 @@
+import { KEPT } from "../../../src/record/inbox/inbox";
+import { receipts } from "../../../src/receipts/receipts";
+import { same, textOf } from "../assertions";
+import { KEY, STORE, USER } from "../game";
+import { Release } from "../releases/builds";
+import { GiftGame, HOUR, withGifts } from "./giftGame";
+import { LIBRARIES } from "./scene";
+
+/** Sends a driver's message from the admin tools, and returns a time at which it waited. */
+function send(gifts: GiftGame, coins: number, id?: string): number {
+	gifts.office.ask((desk) => desk.send(USER, "gift", { coins }, id)).unwrap();
+	return gifts.keepVersion();
+}
+
+function sendToHandler(gifts: GiftGame, id: string): number {
+	gifts.office.ask((desk) => desk.sendToHandler(USER, "gift", { coins: 500 }, id)).unwrap();
+	return gifts.keepVersion();
+}
+
+function restore(gifts: GiftGame, moment: number): void {
+	gifts.office.ask((desk) => desk.restore(USER, moment)).unwrap();
+}
+
+/** Processes a receipt for 100 coins on a new driver's server. */
+function buy(gifts: GiftGame): void {
+	const at = gifts.driver();
+	at.join();
+	const process = at.run(() => receipts(at.driver, { 5: ({ coins }) => ({ coins: coins + 100 }) }));
+	at.run(() => process({ PlayerId: USER, ProductId: 5, PurchaseId: "gem" } as ReceiptInfo));
+	at.server.shutdown();
+}
+
+export = () => {
+	describe("rule 9.14: a restore", () => {
+		it("after an undo keeps a gift that waits with its sender", () =>
+			withGifts("ProfileStore", (gifts, world) => {
+				gifts.visit();
+				const start = gifts.keepVersion();
+				const record = gifts.record();
+				const Value = { Place: "Elsewhere", Key: "Player_8", Name: "gift" };
+				const kept = { Id: `${math.floor(world.cloudTime())}~kept`, Name: KEPT, Value };
+				world.store(STORE).set(KEY, { ...record, Meta: { ...record.Meta, Inbox: [kept] } });
+				restore(gifts, start);
+				gifts.office.ask((desk) => desk.undo(USER)).unwrap();
+				gifts.keepVersion();
+				send(gifts, 7);
+				gifts.visit();
+				restore(gifts, gifts.keepVersion());
+				same(gifts.record().Meta.Inbox?.[0].Id, kept.Id, "the waiting gift");
+			}));
+
+		it("pays once after a second restore and an undo", () =>
+			withGifts("ProfileStore", (gifts) => {
+				gifts.visit();
+				const firstWaits = send(gifts, 500);
+				gifts.visit();
+				const secondWaits = send(gifts, 7);
+				gifts.visit();
+				for (const moment of [secondWaits, firstWaits]) {
+					restore(gifts, moment);
+					gifts.keepVersion();
+				}
+				gifts.office.ask((desk) => desk.undo(USER)).unwrap();
+				same(gifts.visit(), 1507, "coins");
+			}));
+
+		for (const [state, isProcessed] of [
+			["remembers the id of a handler's message that its version has processed", true],
+			["lets a handler's message that waited in its version be sent again", false],
+		] as const) {
+			it(`after an erasure ${state}`, () =>
+				withGifts("ProfileStore", (gifts) => {
+					gifts.visitDropIn();
+					sendToHandler(gifts, "outage");
+					if (isProcessed) gifts.visitDropIn();
+					const before = gifts.keepVersion();
+					gifts.office.ask((desk) => desk.erase(USER)).unwrap();
+					gifts.visitDropIn();
+					// This gift gets the number that the first one had.
+					gifts.onDropIn((at) => at.post({ coins: 7 }));
+					restore(gifts, before);
+					const { forHandler } = gifts.office.ask((desk) => desk.look(USER)).unwrap();
+					same(`${forHandler?.size()} ${forHandler?.[0].id}`, "1 nil", "the waiting gift and its id");
+					sendToHandler(gifts, "outage");
+					same(gifts.visitDropIn(), 1507, "coins");
+				}));
+		}
+
+		it("and its undo pay once for a message that was redirected to a handler", () =>
+			withGifts("ProfileStore", (gifts) => {
+				gifts.visit();
+				const waits = send(gifts, 500, "outage");
+				sendToHandler(gifts, "outage");
+				gifts.visitDropIn();
+				restore(gifts, waits);
+				gifts.office.ask((desk) => desk.undo(USER)).unwrap();
+				same(gifts.visit(), 1500, "coins");
+			}));
+
+		it("does not put back a redirected message that receiveShared has moved to the inbox", () =>
+			withGifts("ProfileStore", (gifts, world) => {
+				gifts.visit();
+				const waits = send(gifts, 500, "outage");
+				sendToHandler(gifts, "outage");
+				const at = gifts.driver({ receiveShared: true });
+				at.fault({ op: "UpdateAsync", key: KEY, nth: 2, effect: "crashAfter" });
+				at.coming();
+				world.wait(HOUR);
+				restore(gifts, waits);
+				same(gifts.visit(), 1500, "coins");
+			}));
+
+		it("of an erased player keeps the id of a handler's message that was sent since", () =>
+			withGifts("ProfileStore", (gifts) => {
+				gifts.visitDropIn();
+				const before = gifts.keepVersion();
+				gifts.office.ask((desk) => desk.erase(USER)).unwrap();
+				sendToHandler(gifts, "outage");
+				restore(gifts, before);
+				sendToHandler(gifts, "outage");
+				same(gifts.visitDropIn(), 1500, "coins");
+			}));
+	});
+
+	for (const library of LIBRARIES) {
+		describe(`rule S28: with the drop-in for ${library}`, () => {
+			it("Steal removes the messages that the holder's log has applied", () =>
+				withGifts(library, (gifts, world) => {
+					const holder = gifts.driver();
+					holder.join();
+					world.wait(20);
+					holder.run(() => holder.gift.send(USER, { coins: 500 })).unwrap();
+					world.wait(8);
+					same(gifts.record().Meta.Inbox?.size(), 1, "the messages in the record");
+					same(
+						gifts.onDropIn((at) => at.load(true).Data.coins),
+						1500,
+						"coins after the steal",
+					);
+					same(gifts.visit(), 1500, "coins");
+				}));
+
+			for (const [count, coins, result] of [
+				[3, 1500, "keeps the holder's logged changes although three reads fail"],
+				[20, 1000, "takes the lock although every read fails"],
+			] as const) {
+				it(`Steal ${result}`, () =>
+					withGifts(library, (gifts, world) => {
+						const holder = gifts.driver();
+						const { profile } = holder.join();
+						const at = gifts.dropIn();
+						world.wait(20);
+						holder.earn(profile, 500);
+						world.wait(8);
+						holder.server.crash();
+						// An update begins with a read of its own, which must work.
+						const decides = () =>
+							holder
+								.updates({ key: KEY })
+								.every((call) => call.outcome !== "cached" || call.at < world.now());
+						const reads = { service: "DataStore", op: "GetAsync", key: KEY } as const;
+						const fault = world.faults.add({ ...reads, effect: "failBefore", count, decides });
+						same(at.load(true).Data.coins, coins, "coins");
+						same(fault.hits, math.min(count, 4), "the failed reads");
+					}));
+			}
+
+			it("an overwrite removes a message that arrived while its view was reading the holder's log", () =>
+				withGifts(library, (gifts, world) => {
+					const holder = gifts.driver();
+					holder.join();
+					const at = gifts.dropIn();
+					world.wait(20);
+					const slow = { server: at.server, effect: "delay", stage: "respond", seconds: 10 } as const;
+					world.faults.add({ ...slow, service: "DataStore", op: "GetAsync", key: KEY, count: 1 });
+					holder.start(() => {
+						holder.server.task.wait(0.5);
+						holder.gift.send(USER, { coins: 500 });
+					});
+					const view = at.view();
+					same(view.Data.coins, 1500, "coins in the view");
+					at.write(view);
+					same(gifts.visit(), 1500, "coins");
+				}));
+
+			it("an overwrite puts back a message that waited in its view, and was delivered since", () =>
+				withGifts(library, (gifts) => {
+					gifts.visit();
+					send(gifts, 500);
+					const at = gifts.dropIn();
+					const view = at.view();
+					gifts.visit();
+					gifts.keepVersion();
+					at.write(view);
+					same(textOf(gifts.record().Data), textOf({ coins: 1000 }), "the overwritten data");
+					same(gifts.visit(), 1500, "coins");
+				}));
+
+			it("an overwrite with an earlier version puts no message back", () =>
+				withGifts(library, (gifts) => {
+					gifts.visit();
+					const waits = send(gifts, 500);
+					gifts.visit();
+					gifts.keepVersion();
+					gifts.onDropIn((at) => {
+						const version = at.version(waits);
+						same(version.Data.coins, 1000, "coins in the version");
+						version.Data.coins = at.view().Data.coins;
+						at.write(version);
+					});
+					same(gifts.visit(), 1500, "coins");
+				}));
+
+			it("an overwrite of a wiped record brings back its view's ids and waiting messages", () =>
+				withGifts(library, (gifts) => {
+					buy(gifts);
+					send(gifts, 500, "sorry");
+					gifts.visit();
+					send(gifts, 7);
+					gifts.onDropIn((at) => {
+						const view = at.view();
+						at.wipe();
+						gifts.keepVersion();
+						at.write(view);
+					});
+					same(gifts.original().view().Data.coins, 1600, "coins on the original library");
+					buy(gifts);
+					send(gifts, 500, "sorry");
+					same(gifts.visit(), 1607, "coins");
+				}));
+
+			for (const isProcessed of [true, false]) {
+				it(`a handler's ${isProcessed ? "processed" : "waiting"} message is paid once after a wipe, an overwrite and a second send`, () =>
+					withGifts(library, (gifts) => {
+						gifts.visitDropIn();
+						sendToHandler(gifts, "outage");
+						if (isProcessed) gifts.visitDropIn();
+						gifts.onDropIn((at) => {
+							const view = at.view();
+							at.wipe();
+							gifts.keepVersion();
+							at.write(view);
+						});
+						sendToHandler(gifts, "outage");
+						same(gifts.visitDropIn(), 1500, "coins");
+					}));
+			}
+
+			it("a game without a driver stores the same records as on 0.11.0 [long]", () => {
+				const recordsOf = (release?: Release): string => {
+					const records = new Array<string>();
+					withGifts(library, (gifts, world) => {
+						const at = gifts.dropIn(release);
+						const note = (): void => {
+							world.wait(20);
+							records.push(textOf(gifts.record()));
+						};
+						const profile = at.load();
+						at.post({ coins: 7 });
+						at.server.run(() => at.store.TradeAsync([profile], () => (profile.Data.coins += 1) > 0));
+						profile.Data.coins += 1;
+						note();
+						const thief = gifts.dropIn(release);
+						const stolen = thief.load(true);
+						note();
+						thief.leave(stolen);
+						const [view, before] = [at.view(), gifts.keepVersion()];
+						same(gifts.record().Meta.TransactionIds?.size(), 1, "the ids of commits");
+						for (const each of [view, at.version(before)]) {
+							at.write(each);
+							note();
+							at.wipe();
+							world.wait(HOUR);
+							at.write(each);
+							note();
+						}
+					});
+					return records.join("\n");
+				};
+				same(recordsOf(), recordsOf("7224fc65"), "the records");
+			});
+		});
+	}
+};
