@@ -130,20 +130,24 @@ for (const kind of databases) {
 			const index = kind === "sqlite" ? 0 : 1;
 			const backUp = backups!.split("\n")[index]!;
 			const command = `"${process.execPath}" --import "${import.meta.resolve("tsx")}" "${MAIN}"`;
-			const env = {
-				PATH: `${postgresPrograms ?? "/bin"}:${process.env.PATH!}`,
-				BATON_DATABASE: live,
-				NEW_DATABASE: restored,
+			const env = { PATH: `${postgresPrograms ?? "/bin"}:${process.env.PATH!}`, NEW_DATABASE: restored };
+			const attempt = (script: string, database = live) => {
+				const line = script.replaceAll("npx @rbxts/baton-server", command);
+				return runProgram("sh", ["-ec", line], { cwd: folder, env: { ...env, BATON_DATABASE: database } });
 			};
 			const run = async (script: string) => {
-				const line = script.replaceAll("npx @rbxts/baton-server", command);
-				const { code, output } = await runProgram("sh", ["-ec", line], { cwd: folder, env });
+				const { code, output } = await attempt(script);
 				assert.equal(code, 0, output);
 			};
 			const paths = ["/records/s/g/kept", "/records/s/g/gone?versions=9", "/health"];
 			const readAll = (from: typeof send) => Promise.all(paths.map((path) => from("GET", path)));
 			const backedUp = await readAll(ask);
+			if (kind === "postgres") await runSql(live, "CREATE ROLE reader; GRANT SELECT ON baton_records TO reader");
 			await run(backUp);
+			// A new host lacks the old one's roles.
+			if (kind === "postgres") await runSql(live, "DROP OWNED BY reader; DROP ROLE reader");
+			// A scheduled backup that finds no database has to leave the last one alone.
+			assert.notEqual((await attempt(backUp, `${live}_lost`)).code, 0);
 			await ask("PUT", "/records/s/g/later", AS_NEW, '{"value":3}');
 			await server.close();
 			await run(restores[index]!);
