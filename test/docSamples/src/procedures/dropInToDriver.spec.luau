@@ -1,59 +1,61 @@
 -- Follows "Moving on to Baton's own API" of docs/from-profilestore.md, and the advice that it replaced.
+local DropInHost = require(script.Parent.dropInHost)
+local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
+local Regulars = require(script.Parent.regulars)
 
-local function startDropIn(cloud, keyPrefix)
-	local server = cloud:startServer({ scripts = false })
-	local Baton = server:require("ServerScriptService/Baton")
-	local old = { server = server }
-	old.store = server:run(function()
-		return Baton.ProfileStore.New("PlayerStore", { coins = 0 })
-	end)
-	function old.join(userId, gain)
-		return server:run(function()
-			local profile = old.store:StartSessionAsync(`{keyPrefix}{userId}`)
-			profile.Data.coins += gain
-			return profile
-		end)
-	end
-	function old.leave(profile)
-		server:run(function()
-			profile:EndSession()
-		end)
-		cloud:wait(3)
-	end
-	return old
-end
+local RECEIVES_SHARED = { gift = { receiveShared = true } }
 
-local moveOn = Live.scenario(function(cloud, language, driver)
-	local old = startDropIn(cloud, "")
-	local ann, bob = old.join(1, 100), old.join(2, 100)
-	assert(old.server:run(function()
-		return old.store:TradeAsync({ ann, bob }, function()
-			ann.Data.coins -= 30
-			bob.Data.coins += 30
-			return true
-		end)
-	end))
-	old.leave(ann)
+local moveOn = Live.scenario(function(cloud, language, driver, version)
+	local old = DropInHost.start(cloud, {})
+	Regulars.play(old)
+	local ann, bob = old.join(1), old.join(2)
+	old.earn(ann, 100)
+	old.earn(bob, 100)
+	old.trade(ann, bob, 30)
+	old.leave(1)
 
-	local new = Live.startSample(cloud, language, driver)
+	local new = Live.startSample(cloud, language, driver, version)
 	local moved, newcomer = new.join(1), new.join(3)
 	if moved then
 		new.trade(moved, newcomer, 10)
 	end
 	-- The newcomer goes on to the old server, and so does another.
 	new.leave(3)
-	old.join(3, 5)
-	old.join(4, 7)
+	old.earn(old.join(3), 5)
+	old.earn(old.join(4), 7)
 	new.crash()
 	old.server:crash()
-	return Live.startSample(cloud, language, driver).coinsOf(1, 2, 3, 4)
+	local last = Live.startSample(cloud, language, driver, version)
+	return `{last.coinsOf(1, 2, 3, 4)}; {Regulars.revisit(last)}`
+end)
+
+-- A driver stores a purchase, and crashes before Roblox has its answer. The buyer then joins a drop-in, and a driver.
+local retryOnDropIn = Live.scenario(function(cloud, language, listsPurchases)
+	local old = DropInHost.start(cloud, {})
+	Live.payVeterans(old, 1)
+	local version = {
+		add = function(data, coins, receipt)
+			data.coins += coins
+			if listsPurchases and receipt then
+				table.insert(data.PurchaseIdCache, receipt.PurchaseId)
+			end
+		end,
+	}
+	local new = Live.startSample(cloud, language, "sharingDriver", version)
+	Features.oweReceipt(cloud, 1, "unanswered")
+	new.join(1)
+	new.server:crash()
+	Features.oweReceipt(cloud, 1, "unanswered")
+	old.coinsOf(1)
+	return Live.startSample(cloud, language, "sharingDriver", version).coinsOf(1)
 end)
 
 -- Returns what the page's check prints or throws in a play test of `driver`.
 local checkKeys = Live.scenario(function(cloud, language, keyPrefix, driver)
-	local old = startDropIn(cloud, keyPrefix)
-	old.leave(old.join(1, 900))
+	local old = DropInHost.start(cloud, { keyPrefix = keyPrefix })
+	old.earn(old.join(1), 900)
+	old.leave(1)
 	local stored = cloud:store("PlayerStore")
 	local version = stored:info(`{keyPrefix}1`).version
 	assert(version, "the record has no version")
@@ -72,8 +74,17 @@ end)
 return function()
 	for _, language in Live.LANGUAGES do
 		it(`a driver with shareWith runs beside the drop-in, and an importer does not ({language})`, function()
-			expect(moveOn(language, "sharingDriver")).to.equal("60 130 15 7")
-			expect(moveOn(language, "importingDriver")).to.equal("outdated outdated 5 outdated")
+			-- The driver's leaderboard starts empty.
+			local moved = Regulars.report({ score = "none" })
+			expect(moveOn(language, "sharingDriver", RECEIVES_SHARED)).to.equal(`60 130 15 7; {moved}`)
+			local lockedOut =
+				Regulars.report({ gift = "outdated outdated", buyer = "outdated", member = "outdated", score = "none" })
+			expect(moveOn(language, "importingDriver")).to.equal(`outdated outdated 5 outdated; {lockedOut}`)
+		end)
+
+		it(`a drop-in grants a driver's purchase again, unless the product lists its id ({language})`, function()
+			expect(retryOnDropIn(language, true)).to.equal("200")
+			expect(retryOnDropIn(language, false)).to.equal("300")
 		end)
 
 		it(`the check of the keys tells right from wrong only on live data, and writes nothing ({language})`, function()

@@ -1,8 +1,10 @@
 -- What the specs of the manual's procedures share: servers that run a page's sample, and players on them.
 local Cloud = require("@baton-kit").Cloud
+local Features = require(script.Parent.features)
 
 local GAME = "ServerScriptService/Game"
-local Live = { HOUR = 3600, LANGUAGES = { "ts", "luau" } }
+-- BEFORE is a full hour, as in the sample that repairs a migration.
+local Live = { HOUR = 3600, BEFORE = 1797516000, LANGUAGES = { "ts", "luau" } }
 
 -- Returns a function that plays `scenario` on a new cloud. It ends the servers afterwards, because they would
 -- otherwise run through the waits of the spec's next cloud.
@@ -19,13 +21,16 @@ function Live.scenario(scenario)
 	end
 end
 
-local function hostOf(cloud, server, Baton, driver)
-	local host = { server = server, Baton = Baton, driver = driver }
+-- Adds the game's features to the sample's `playerData`, and attaches it. `version` is that of `Features.install`.
+local function hostOf(cloud, server, Baton, sample, version)
+	local driver = sample.playerData
+	local host = { cloud = cloud, server = server, Baton = Baton, sample = sample, driver = driver }
 	local clients = {}
 
 	-- Returns the player's profile, or nil and the type of the error.
 	function host.join(userId)
 		clients[userId] = server:join(userId)
+		Features.retryReceipts(clients[userId])
 		local loaded = server:run(function()
 			return driver:waitForProfile(clients[userId].player)
 		end)
@@ -81,6 +86,10 @@ local function hostOf(cloud, server, Baton, driver)
 		return table.concat(found, " ")
 	end
 
+	server:run(function()
+		Features.install(host, version or {})
+		driver:attach()
+	end)
 	return host
 end
 
@@ -91,22 +100,15 @@ function Live.loadSample(cloud, language, name, isStudio)
 end
 
 -- Starts a server that loads its players with a sample's `playerData`.
--- `prepare` gets the host on that server before the driver is attached.
-function Live.startSample(cloud, language, name, prepare)
+function Live.startSample(cloud, language, name, version)
 	local server, sample = Live.loadSample(cloud, language, name)
 	local Baton = server:require(if language == "ts" then `{GAME}/library` else "ServerScriptService/Baton")
-	local host = hostOf(cloud, server, Baton, sample.playerData)
-	server:run(function()
-		if prepare then
-			prepare(host)
-		end
-		host.driver:attach()
-	end)
-	return host
+	return hostOf(cloud, server, Baton, sample, version)
 end
 
--- Starts a server of a version that the page does not show. `changes` are its options that differ from the samples'.
-function Live.startDriver(cloud, changes)
+-- Starts a server with a driver that has none of the game's features, and is not attached.
+-- `changes` are its options that differ from the samples'. Returns the server, the driver and Baton.
+function Live.startBare(cloud, changes)
 	local server = cloud:startServer({ scripts = false })
 	local Baton = server:require("ServerScriptService/Baton")
 	local options = { name = "PlayerData", defaults = { coins = 0 }, allOrNothing = true }
@@ -114,11 +116,19 @@ function Live.startDriver(cloud, changes)
 		options[name] = value
 	end
 	local driver = server:run(function()
-		local created = Baton.DataDriver.new(options)
-		created:attach()
-		return created
+		return Baton.DataDriver.new(options)
 	end)
-	return hostOf(cloud, server, Baton, driver)
+	return server, driver, Baton
+end
+
+-- Starts a server of a version that the page does not show.
+function Live.startDriver(cloud, changes, version)
+	local server, driver, Baton = Live.startBare(cloud, changes)
+	return hostOf(cloud, server, Baton, { playerData = driver }, version)
+end
+
+function Live.waitUntil(cloud, time)
+	cloud:wait(time - cloud.world:cloudTime())
 end
 
 -- Gives 100 coins to each of the users 1 to `count`, who then leave.

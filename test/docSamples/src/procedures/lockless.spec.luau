@@ -1,27 +1,25 @@
 -- Follows "Change the format" of docs/lockless.md, and the advice that it replaced.
+local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
+local Regulars = require(script.Parent.regulars)
 
-local GUILD = "Guild_7"
+local GUILD = Features.GUILD
 
-local function addGuilds(host, defaults, migrations)
-	host.guilds = host.server:run(function()
-		local options = { name = "Guilds", defaults = defaults, allOrNothing = true, migrations = migrations }
-		return host.Baton.DataDriver.new(options)
-	end)
-	return host
+local function addLevel(data)
+	data.level = 1
+	return data
 end
 
 -- A server of the page's version, or of one with a migration in its place.
 local function startNew(cloud, language)
-	if language == nil then
-		local function migrate(data)
-			data.level = 1
-			return data
+	local function guilds(host)
+		if language then
+			return host.server:require(`ServerScriptService/Game/procedures/{language}/locklessField`).guilds
 		end
-		return addGuilds(Live.startDriver(cloud), { bank = 0, level = 1 }, { { name = "add levels", migrate = migrate } })
+		local migrations = { { name = "add levels", migrate = addLevel } }
+		return Features.newGuilds(host.Baton, { defaults = { bank = 0, level = 1 }, migrations = migrations })
 	end
-	local server, sample = Live.loadSample(cloud, language, "locklessField")
-	return { server = server, guilds = sample.guilds }
+	return Live.startDriver(cloud, nil, { guilds = guilds })
 end
 
 local function add(host, field, amount)
@@ -33,9 +31,10 @@ local function add(host, field, amount)
 end
 
 local changeFormat = Live.scenario(function(cloud, language, closesOldServers)
-	local old = addGuilds(Live.startDriver(cloud), { bank = 0 })
+	local old = Live.startDriver(cloud)
 	Live.payVeterans(old, 2)
-	add(old, "bank", 100)
+	Regulars.play(old)
+	add(old, "bank", 80)
 	if closesOldServers then
 		old.server:close()
 		cloud:wait(60)
@@ -56,11 +55,14 @@ local changeFormat = Live.scenario(function(cloud, language, closesOldServers)
 	local guild = last.server:run(function()
 		return last.guilds:peek(GUILD):unwrap()
 	end)
-	return `bank {guild.bank}, level {guild.level}, players {Live.startDriver(cloud).coinsOf(1, 2, 3)}`
+	return `bank {guild.bank}, level {guild.level}, players {last.coinsOf(1, 2, 3)}; {Regulars.revisit(last)}`
 end)
 
 return function()
-	local WHOLE = "bank 523, level 3, players 90 110 7"
+	local function withBank(bank)
+		return `bank {bank}, level 3, players 90 110 7; {Regulars.report({ bank = bank })}`
+	end
+	local WHOLE = withBank(523)
 
 	for _, language in Live.LANGUAGES do
 		it(`a new default of a lockless key keeps the edits of old servers ({language})`, function()
@@ -70,6 +72,6 @@ return function()
 
 	it("a migration of a lockless key keeps every edit only if the old servers are closed", function()
 		expect(changeFormat(nil, true)).to.equal(WHOLE)
-		expect(changeFormat(nil, false)).to.equal("bank 103, level 3, players 90 110 7")
+		expect(changeFormat(nil, false)).to.equal(withBank(103))
 	end)
 end

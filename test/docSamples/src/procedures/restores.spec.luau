@@ -1,14 +1,11 @@
--- Follows "Clean up after an exploit" of docs/bulk-changes.md and the repair of a migration in docs/support.md, and the
--- advice that they replaced.
+-- Follows "Clean up after an exploit" of docs/bulk-changes.md and "Rollback" of docs/support.md, and the advice that
+-- they replaced.
+local DropInHost = require(script.Parent.dropInHost)
+local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
+local Regulars = require(script.Parent.regulars)
 
-local HOUR = Live.HOUR
--- As in the repair's sample.
-local BEFORE = 1797516000
-
-local function waitUntil(cloud, time)
-	cloud:wait(time - cloud.world:cloudTime())
-end
+local HOUR, BEFORE = Live.HOUR, Live.BEFORE
 
 local function restore(host, userId, time)
 	return host.server:run(function()
@@ -18,10 +15,11 @@ end
 
 -- Users 1 and 2 trade, and user 1 cheats later in that hour. User 3 receives some of it, and user 4 is an honest newcomer.
 local cleanUp = Live.scenario(function(cloud, restoreOne, bansFirst)
-	waitUntil(cloud, BEFORE - 120)
+	Live.waitUntil(cloud, BEFORE - 120)
 	local old = Live.startDriver(cloud)
 	Live.payVeterans(old, 3)
-	waitUntil(cloud, BEFORE + 300)
+	Regulars.play(old)
+	Live.waitUntil(cloud, BEFORE + 300)
 	old.trade(old.join(1), old.join(2), 10)
 	old.leave(1)
 	old.leave(2)
@@ -46,7 +44,8 @@ local cleanUp = Live.scenario(function(cloud, restoreOne, bansFirst)
 	restoreOne(cloud, 2)
 	restoreOne(cloud, 3)
 	host.crash()
-	return Live.startDriver(cloud).coinsOf(1, 2, 3, 4)
+	local last = Live.startDriver(cloud)
+	return `{last.coinsOf(1, 2, 3, 4)}; {Regulars.revisit(last)}`
 end)
 
 local function toTime(time)
@@ -68,88 +67,135 @@ local function bySample(language)
 	end
 end
 
-local function destroy(data)
-	data.coins = 0
-	return data
-end
-
--- Users 1, 2 and 3 have played before the faulty update. Users 1 and 2 join it, and so does the newcomer 4.
-local function damage(cloud)
-	waitUntil(cloud, BEFORE - HOUR)
+-- After the hour, the cheater 1 mails coins to user 2, who has just left, and trades some to user 3, who passes most of
+-- them on to user 4. The cheater and the honest user 5 each deposit in the guild's bank.
+local function spreadCoins(cloud)
+	Live.waitUntil(cloud, BEFORE - 120)
 	local old = Live.startDriver(cloud)
-	Live.payVeterans(old, 3)
-	old.trade(old.join(1), old.join(2), 30)
+	Live.payVeterans(old, 5)
+	Regulars.play(old)
+	Live.waitUntil(cloud, BEFORE + 60)
+	local cheater, partner = old.join(1), old.join(3)
+	old.earn(cheater, 1e6)
+	old.coinsOf(2)
+	old.mail(cheater, 2, 500_000)
+	old.trade(cheater, partner, 5000)
+	old.trade(partner, old.join(4), 4000)
+	old.deposit(cheater, 300_000)
+	old.deposit(old.join(5), 10)
 	old.server:close()
-	cloud:wait(2 * HOUR)
-	local faulty = Live.startDriver(cloud, { migrations = { { name = "convert coins", migrate = destroy } } })
-	assert(faulty.coinsOf(1, 2) == "0 0", "the migration has destroyed nothing")
-	faulty.earn(faulty.join(4), 7)
-	return faulty
+	cloud:wait(3 * HOUR)
 end
 
-local repair = Live.scenario(function(cloud, language)
-	local faulty = damage(cloud)
-	local host = Live.startSample(cloud, language, "repair")
-	-- Returns the profile once the player may spend, after a rejoin if the repair has kicked them.
-	local function joinSound(on, userId)
-		local profile = on.join(userId)
-		cloud:wait(20)
-		if not on.isPlaying(userId) then
-			profile = on.join(userId)
-			cloud:wait(20)
+-- Like the admin CLI, a bare driver restores a record without delivering its messages or writing its score.
+local function restoreFromOutside(cloud, options, keys)
+	local server, driver = Live.startBare(cloud, options)
+	server:run(function()
+		for _, key in keys do
+			driver:restoreAt(key, BEFORE, { waitForLock = true }):unwrap()
 		end
-		assert(on.isPlaying(userId) and profile.data.isSound, `user {userId} is not repaired`)
-		return profile
-	end
-	host.trade(joinSound(host, 1), joinSound(host, 3), 10)
-	host.earn(joinSound(host, 5), 9)
-	-- A repaired player visits a faulty server that has not restarted yet.
-	host.leave(1)
-	faulty.earn(faulty.join(1), 1)
-	faulty.server:close()
-	host.crash()
+	end)
+	server:close()
+end
 
-	cloud:wait(48 * HOUR)
-	local later = Live.startSample(cloud, language, "repairAndMigration")
-	for userId = 1, 5 do
-		joinSound(later, userId)
-		later.leave(userId)
+-- Follows the steps, except for what `omits` names.
+local followSteps = Live.scenario(function(cloud, omits)
+	spreadCoins(cloud)
+	local host = Live.startDriver(cloud)
+	-- The server keeps the guild's key open, as it would for a member.
+	host.server:run(function()
+		host.guilds:lockless(Features.GUILD):unwrap():fetch():unwrap()
+	end)
+	local accounts = { 1, 2, 3 }
+	if not omits.laterPartner then
+		table.insert(accounts, 4)
 	end
-	return later.coinsOf(1, 2, 3, 4, 5)
+	if not omits.guild then
+		restoreFromOutside(cloud, { name = "Guilds", defaults = { bank = 0 } }, { Features.GUILD })
+		if not omits.otherMember then
+			table.insert(accounts, 5)
+		end
+	end
+	restoreFromOutside(cloud, nil, accounts)
+	if not omits.waitingGift then
+		host.pay(2, -500_000, "correction")
+	end
+	if not omits.score then
+		host.server:run(function()
+			host.driver:load(1):unwrap():release():unwrap()
+		end)
+	end
+	cloud:wait(10)
+	local score = host.scoreOf(1)
+	return `cheater's score {score}, players {host.coinsOf(1, 2, 3, 4, 5)}; {Regulars.revisit(host)}`
 end)
 
-local revertAndRestore = Live.scenario(function(cloud)
-	local faulty = damage(cloud)
-	faulty.server:close()
-	local host = Live.startDriver(cloud)
-	restore(host, 1, BEFORE)
-	restore(host, 4, BEFORE)
-	return host.coinsOf(1, 4)
+-- A gift for a ProfileStore player waits, and an importing driver rolls them back to before it.
+local restoreUnimported = Live.scenario(function(cloud, language, restores)
+	Live.waitUntil(cloud, BEFORE - 120)
+	local old = DropInHost.start(cloud, { isOriginal = true })
+	Live.payVeterans(old, 1)
+	Live.waitUntil(cloud, BEFORE + 60)
+	old.server:run(function()
+		assert(old.store:MessageAsync("1", { type = "grant", value = 500 }))
+	end)
+	old.server:close()
+	local host = Live.startSample(cloud, language, "importingDriver")
+	if restores then
+		restore(host, 1, BEFORE):unwrap()
+	end
+	return host.coinsOf(1)
 end)
 
 return function()
-	local CLEAN = "100 100 100 7"
+	local function afterCleanUp(coins)
+		return `{coins}; {Regulars.report()}`
+	end
+	local CLEAN = afterCleanUp("100 100 100 7")
 
 	for _, language in Live.LANGUAGES do
 		it(`the rollback sample undoes an exploit of banned accounts ({language})`, function()
 			expect(cleanUp(bySample(language), true)).to.equal(CLEAN)
 		end)
 
-		it(`the repair of a migration restores each victim once, and can stay in the game ({language})`, function()
-			expect(repair(language)).to.equal("61 130 110 7 9")
+		it(`a restore of a player who is not imported yet takes back their waiting gift ({language})`, function()
+			expect(restoreUnimported(language, false)).to.equal("600")
+			expect(restoreUnimported(language, true)).to.equal("100")
 		end)
 	end
 
 	it("a restore between full hours splits a trade", function()
 		expect(cleanUp(toTime(BEFORE), true)).to.equal(CLEAN)
-		expect(cleanUp(toTime(BEFORE + HOUR / 2), true)).to.equal("100 110 100 7")
+		expect(cleanUp(toTime(BEFORE + HOUR / 2), true)).to.equal(afterCleanUp("100 110 100 7"))
 	end)
 
 	it("a restored account that is not banned gets the coins back", function()
-		expect(cleanUp(toTime(BEFORE), false)).to.equal("5100 100 100 7")
+		expect(cleanUp(toTime(BEFORE), false)).to.equal(afterCleanUp("5100 100 100 7"))
 	end)
 
-	it("publishing the old version after a faulty migration locks out those who have joined since", function()
-		expect(revertAndRestore()).to.equal("70 outdated")
+	local function afterSteps(found)
+		local players = found.players or "100 100 100 100 100"
+		return `cheater's score {found.score or 100}, players {players}; {Regulars.report({ bank = found.bank })}`
+	end
+
+	it("the steps remove an exploit's coins from partners, waiting gifts, the bank and the leaderboard", function()
+		expect(followSteps({})).to.equal(afterSteps({}))
+	end)
+
+	it("a partner's partner who is not on the list keeps the coins", function()
+		expect(followSteps({ laterPartner = true })).to.equal(afterSteps({ players = "100 100 100 4100 100" }))
+	end)
+
+	it("a guild keeps the coins unless it is restored, and an unlisted member then loses a deposit", function()
+		expect(followSteps({ guild = true })).to.equal(afterSteps({ players = "100 100 100 100 90", bank = 300_030 }))
+		expect(followSteps({ otherMember = true })).to.equal(afterSteps({ players = "100 100 100 100 90" }))
+	end)
+
+	it("a waiting gift from after the hour arrives unless it is cancelled out", function()
+		expect(followSteps({ waitingGift = true })).to.equal(afterSteps({ players = "100 500100 100 100 100" }))
+	end)
+
+	it("a banned cheater keeps the score unless a server loads the record", function()
+		expect(followSteps({ score = true })).to.equal(afterSteps({ score = 195_100 }))
 	end)
 end

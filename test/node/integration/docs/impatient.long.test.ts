@@ -7,7 +7,7 @@ import { makeModel } from "../../../../tools/release/model.ts";
 import { runKit } from "../../support/runKit.ts";
 import { packedPackages } from "../builds.ts";
 import { migrationSamples } from "./migrations.ts";
-import { procedureSources } from "./procedures.ts";
+import { originalSources, procedureSources } from "./procedures.ts";
 import { type SpendingExample, spendingExamples } from "./spending.ts";
 import { wholeLuau, wholeTypeScript, withoutCooldown } from "./wholeSamples.ts";
 
@@ -76,7 +76,7 @@ function exampleSources(): Record<string, string> {
 
 test("every sample that spends, gives or migrates something survives an impatient player, and every procedure a live game", async () => {
 	const packed = await packedPackages();
-	const sources = exampleSources();
+	const sources = { ...exampleSources(), ...originalSources() };
 	for (const [language, inScene, whole] of [
 		["ts", typeScriptModule, wholeTypeScript],
 		["luau", luauModule, wholeLuau],

@@ -1,8 +1,11 @@
+import { readFileSync } from "node:fs";
 import { blocksIn } from "../../../../tools/docs/blocks.ts";
 import { StepFailure } from "../../../../tools/lib/failure.ts";
+import { fromRoot } from "../../../../tools/lib/root.ts";
 import { wholeLuau, wholeTypeScript } from "./wholeSamples.ts";
 
 type Language = "ts" | "luau";
+type Change = readonly [pattern: RegExp, replacement: string];
 
 /** A block of a procedure, which a spec in `test/docSamples/src/procedures` follows. */
 interface Sample {
@@ -12,7 +15,7 @@ interface Sample {
 	/** The names that its module returns. Without any, the module is a function of `playerData` and `userId`. */
 	readonly exports?: ReadonlyArray<string>;
 	/** What the page's steps change in the block, or what the old advice lacked. */
-	readonly changes?: (language: Language) => ReadonlyArray<readonly [RegExp, string]>;
+	readonly changes?: (language: Language) => ReadonlyArray<Change>;
 }
 
 const IMPORTING = "docs/importing.md";
@@ -25,17 +28,54 @@ const WITHOUT_ATTACH = [/^playerData.attach\(\)/m, ""] as const;
 
 const laterMigration = { page: IMPORTING, has: /gold becomes coins/, exports: DRIVER };
 const sharingDriver = { page: SWITCH, has: /StartSessionAsync[^]*shareWith/, exports: DRIVER };
-const repair = { page: "docs/support.md", has: /isSound/, exports: DRIVER };
+const repair = { page: "docs/support.md", has: /isSound/, exports: [...DRIVER, "grant"] };
+const markedImport = { page: IMPORTING, has: /our old code/, exports: DRIVER };
 
 const NEXT_MIGRATION = {
 	ts: [/(isSound: true \}\) \})\]/, '$1, { name: "next", migrate: (data) => data }]'],
 	luau: [/(\t\tend,\n\t\t\},\n)/, '$1{ name = "next", migrate = function(data) return data end },\n'],
 } as const;
 
+// The guilds' driver needs the same backend, or no transaction could have both.
+const BACKEND = /((?:const|local) playerData[^]*?backend(?::| =)) ([\w.]*httpBackend\([^]*?\}\))/;
+const NAMED_BACKEND = {
+	ts: [BACKEND, "const backend = $2;\n$1 backend"],
+	luau: [BACKEND, "local backend = $2\n$1 backend"],
+} as const;
+
+const STRICT_CHECK = { ts: [/!data\.isSound \|\| /, ""], luau: [/not data\.isSound or /, ""] } as const;
+
+// An old game that keeps each player's purchase ids in the key's metadata.
+const PURCHASE_IDS = {
+	ts: [/, lock \}/, ", lock, purchaseIds: (key!.metadata as { purchases?: Array<string> }).purchases }"],
+	luau: [/, lock =/, ", purchaseIds = key.metadata.purchases$&"],
+} as const;
+
+// A game that already imports from plain DataStores, as it is rehearsed in Studio.
+const OWN_IMPORTER = {
+	ts: [/options = \{/, '$& studio: "live" as const, importLegacy: (coins: unknown) => ({ coins: coins as number }),'],
+	luau: [/options = \{/, '$& studio = "live", importLegacy = function(coins) return { coins = coins } end,'],
+} as const;
+
+const SHARED_OPTIONS_WIN = {
+	ts: [/migrateImports: false,/, "$& ...(options as object),"],
+	luau: [/own\[name\] == nil/, "true"],
+} as const;
+
+function movedGame(...changes: ReadonlyArray<Readonly<Record<Language, Change>>>): Sample {
+	return {
+		page: RECORDS,
+		has: /Moved/,
+		exports: [...DRIVER, "backend", "dataStoreData"],
+		changes: (language) => [NAMED_BACKEND, ...changes].map((change) => change[language]),
+	};
+}
+
 const SAMPLES: Readonly<Record<string, Sample>> = {
 	plainImport: { page: IMPORTING, has: /Before Baton, each key/, exports: DRIVER },
-	markingCode: { page: IMPORTING, has: /isImported/, exports: ["load", "save"] },
-	markedImport: { page: IMPORTING, has: /our old code/, exports: DRIVER },
+	markingCode: { page: IMPORTING, has: /isImported/, exports: ["isImported", "load", "save"] },
+	markedImport,
+	importWithPurchases: { ...markedImport, changes: (language) => [PURCHASE_IDS[language]] },
 	laterMigration,
 	skippedMigration: { ...laterMigration, changes: () => [[/^\tmigrateImports.*/m, ""]] },
 	locklessField: { page: "docs/lockless.md", has: /level/, exports: ["guilds"] },
@@ -43,11 +83,19 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
 	liveInStudio: { ...sharingDriver, changes: () => [WITHOUT_ATTACH, [/shareWith(:| =)/, 'studio$1 "live", $&']] },
 	keyCheck: { page: SWITCH, has: /No data\./ },
 	importingDriver: { page: IMPORTING, has: /fromProfileStore\(/, exports: DRIVER },
-	newGame: { page: RECORDS, has: /^(?![^]*Moved)[^]*recordServer/, exports: DRIVER },
-	movedGame: { page: RECORDS, has: /Moved/, exports: DRIVER },
+	newGame: {
+		page: RECORDS,
+		has: /^(?![^]*Moved)[^]*recordServer/,
+		exports: [...DRIVER, "backend"],
+		changes: (language) => [NAMED_BACKEND[language]],
+	},
+	movedGame: movedGame(),
+	movedImporter: movedGame(OWN_IMPORTER),
+	replacedImporter: movedGame(OWN_IMPORTER, SHARED_OPTIONS_WIN),
 	rollback: { page: "docs/support.md", has: /restoreAt\(userId, hour/ },
 	repair: { ...repair, changes: () => [WITHOUT_ATTACH] },
 	repairAndMigration: { ...repair, changes: (language) => [WITHOUT_ATTACH, NEXT_MIGRATION[language]] },
+	repairWithOldCheck: { ...repair, changes: (language) => [WITHOUT_ATTACH, STRICT_CHECK[language]] },
 };
 
 function codeOf(name: string, { page, has, changes }: Sample, language: Language): string {
@@ -74,4 +122,10 @@ export function procedureSources(language: Language): Record<string, string> {
 			moduleOf(codeOf(name, sample, language), language, sample.exports),
 		]),
 	);
+}
+
+/** Returns the original ProfileStore as a module, for the way back from the drop-in. */
+export function originalSources(): Record<string, string> {
+	const path = fromRoot("node_modules", "@rbxts", "profile-store", "src", "init.luau");
+	return { "procedures/originalProfileStore.luau": readFileSync(path, "utf8") };
 }
