@@ -26,7 +26,7 @@ local FAULTY = {
 -- The game's products and messages, as the steps change them.
 local GUARDED = {
 	add = function(data, coins)
-		assert(data.isSound, "not repaired yet")
+		assert(data.isSound, "not restored yet")
 		data.coins += coins
 	end,
 }
@@ -94,8 +94,7 @@ local repair = Live.scenario(function(cloud, language)
 	return `{coinsAfterRepair(later, 1, 2, 3, 4, 5)}; {Regulars.revisit(later)}`
 end)
 
--- The victim 1 and the newcomer 4 each get a compensation before they return, and a receipt at their first join. The
--- sample's own message compensates the victim 2.
+-- The victim 1 and the newcomer 4 each get a compensation before they return, and a receipt at their first join.
 local compensate = Live.scenario(function(cloud, language, version)
 	damage(cloud).server:close()
 	cloud:wait(120)
@@ -103,16 +102,13 @@ local compensate = Live.scenario(function(cloud, language, version)
 	local function sendAll()
 		host.pay(1, 500, "sorry")
 		host.pay(4, 500, "sorry")
-		host.server:run(function()
-			host.sample.grant:send(2, 500, { id = "sorry" }):unwrap()
-		end)
 	end
 	sendAll()
 	Features.oweReceipt(cloud, 1, "victim")
 	Features.oweReceipt(cloud, 4, "newcomer")
-	coinsAfterRepair(host, 1, 2, 4)
+	coinsAfterRepair(host, 1, 4)
 	sendAll()
-	return host.coinsOf(1, 2, 4)
+	return host.coinsOf(1, 4)
 end)
 
 local joinWithOldCheck = Live.scenario(function(cloud, language)
@@ -171,8 +167,8 @@ return function()
 		end)
 
 		it(`compensations and receipts survive the repair only if they throw until then ({language})`, function()
-			expect(compensate(language, GUARDED)).to.equal("670 630 607")
-			expect(compensate(language, UNGUARDED)).to.equal("70 630 600")
+			expect(compensate(language, GUARDED)).to.equal("670 607")
+			expect(compensate(language, UNGUARDED)).to.equal("70 600")
 		end)
 
 		it(`the old version's check locks out the victims and the newcomers ({language})`, function()

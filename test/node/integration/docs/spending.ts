@@ -171,8 +171,6 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/support.md", has: /bannedUntil/ },
 	// A counter in a form that needs Flamework. A spec of the recipes plays it.
 	{ page: "docs/recipes.md", has: /VisitCounter/ },
-	// The spec of its procedure plays it.
-	{ page: "docs/support.md", has: /isSound/ },
 ];
 
 const CHANGES_DATA =
