@@ -1,4 +1,5 @@
 -- Follows the procedures of docs/record-server.md in the game. operations.long.test.ts runs the page's shell commands.
+local DropInHost = require(script.Parent.dropInHost)
 local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)
@@ -26,18 +27,17 @@ local function serveRecords(cloud)
 end
 
 -- The guilds are on the record server too, because a transaction's drivers must share their markers.
-local ON_RECORD_SERVER = {
-	guilds = function(host)
-		return Features.newGuilds(host.Baton, { backend = host.sample.backend })
-	end,
-}
+local function guildsOnRecordServer(host)
+	return Features.newGuilds(host.Baton, { backend = host.sample.backend })
+end
 
--- Starts a server of a sample, with the game's message on both drivers.
-local function start(cloud, language, name)
-	local host = Live.startSample(cloud, language, name, ON_RECORD_SERVER)
+-- Starts a server of a sample, with the game's message on both drivers. `gift` has that message's options.
+local function start(cloud, language, name, gift)
+	local version = { guilds = guildsOnRecordServer, gift = gift }
+	local host = Live.startSample(cloud, language, name, version)
 	if host.sample.dataStoreData then
 		host.server:run(function()
-			Features.defineGift(host.Baton, host.sample.dataStoreData, {})
+			Features.defineGift(host.Baton, host.sample.dataStoreData, version)
 		end)
 	end
 	return host
@@ -70,7 +70,16 @@ local moveWithoutOldMessage = Live.scenario(function(cloud, language)
 	Regulars.play(old)
 	old.server:close()
 	cloud:wait(60)
-	return Live.startSample(cloud, language, "movedGame", ON_RECORD_SERVER).coinsOf(Regulars.RECIPIENT)
+	return Live.startSample(cloud, language, "movedGame").coinsOf(Regulars.RECIPIENT)
+end)
+
+local moveSharingGame = Live.scenario(function(cloud, language)
+	serveRecords(cloud)
+	local old = DropInHost.start(cloud, { keyPrefix = "Player_" })
+	Regulars.play(old)
+	old.server:close()
+	cloud:wait(60)
+	return Regulars.revisit(start(cloud, language, "movedSharingGame", { receiveShared = true }))
 end)
 
 -- User 1 is paid under one id before and after the move.
@@ -168,6 +177,11 @@ return function()
 
 		it(`a waiting gift is lost unless the DataStore's driver defines its message too ({language})`, function()
 			expect(moveWithoutOldMessage(language)).to.equal("100")
+		end)
+
+		it(`the move loses a waiting gift of ProfileStore's API, even with receiveShared ({language})`, function()
+			local moved = Regulars.report({ gift = "70 100", buyer = 400, bank = 0, score = "none" })
+			expect(moveSharingGame(language)).to.equal(moved)
 		end)
 
 		it(`a message that is sent again under its id after the move pays again ({language})`, function()

@@ -28,7 +28,7 @@ const WITHOUT_ATTACH = [/^playerData.attach\(\)/m, ""] as const;
 
 const laterMigration = { page: IMPORTING, has: /gold becomes coins/, exports: DRIVER };
 const sharingDriver = { page: SWITCH, has: /StartSessionAsync[^]*shareWith/, exports: DRIVER };
-const repair = { page: "docs/support.md", has: /isSound/, exports: [...DRIVER, "grant"] };
+const repair = { page: "docs/support.md", has: /isSound/, exports: DRIVER };
 const markedImport = { page: IMPORTING, has: /our old code/, exports: DRIVER };
 
 const NEXT_MIGRATION = {
@@ -55,6 +55,12 @@ const PURCHASE_IDS = {
 const OWN_IMPORTER = {
 	ts: [/options = \{/, '$& studio: "live" as const, importLegacy: (coins: unknown) => ({ coins: coins as number }),'],
 	luau: [/options = \{/, '$& studio = "live", importLegacy = function(coins) return { coins = coins } end,'],
+} as const;
+
+// A game that has come from the drop-in.
+const SHARING = {
+	ts: [/"PlayerData"/, '"PlayerStore", shareWith: "ProfileStore" as const'],
+	luau: [/"PlayerData"/, '"PlayerStore", shareWith = "ProfileStore"'],
 } as const;
 
 const SHARED_OPTIONS_WIN = {
@@ -90,6 +96,7 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
 		changes: (language) => [NAMED_BACKEND[language]],
 	},
 	movedGame: movedGame(),
+	movedSharingGame: movedGame(SHARING),
 	movedImporter: movedGame(OWN_IMPORTER),
 	replacedImporter: movedGame(OWN_IMPORTER, SHARED_OPTIONS_WIN),
 	rollback: { page: "docs/support.md", has: /restoreAt\(userId, hour/ },
