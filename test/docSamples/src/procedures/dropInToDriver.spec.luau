@@ -4,9 +4,7 @@ local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)
 
-local RECEIVES_SHARED = { gift = { receiveShared = true } }
-
-local moveOn = Live.scenario(function(cloud, language, driver, version)
+local moveOn = Live.scenario(function(cloud, language, driver)
 	local old = DropInHost.start(cloud, {})
 	Regulars.play(old)
 	local ann, bob = old.join(1), old.join(2)
@@ -15,7 +13,7 @@ local moveOn = Live.scenario(function(cloud, language, driver, version)
 	old.trade(ann, bob, 30)
 	old.leave(1)
 
-	local new = Live.startSample(cloud, language, driver, version)
+	local new = Live.startSample(cloud, language, driver)
 	local moved, newcomer = new.join(1), new.join(3)
 	if moved then
 		new.trade(moved, newcomer, 10)
@@ -26,8 +24,32 @@ local moveOn = Live.scenario(function(cloud, language, driver, version)
 	old.earn(old.join(4), 7)
 	new.crash()
 	old.server:crash()
-	local last = Live.startSample(cloud, language, driver, version)
+	local last = Live.startSample(cloud, language, driver)
 	return `{last.coinsOf(1, 2, 3, 4)}; {Regulars.revisit(last)}`
+end)
+
+-- Three gifts wait for user 1: one that was compensated, one of an unknown kind, and 7 coins. Returns their coins on a
+-- driver, and how many gifts a drop-in finds afterwards.
+local receiveGifts = Live.scenario(function(cloud, language, driver)
+	local old = DropInHost.start(cloud, {})
+	Live.payVeterans(old, 1)
+	old.server:run(function()
+		for _, sent in { { coins = 500, event = "AlreadyCompensated" }, { pet = "Rex" }, { coins = 7 } } do
+			assert(old.store:MessageAsync("1", sent))
+		end
+	end)
+	local new = Live.startSample(cloud, language, driver)
+	new.join(1)
+	cloud:wait(10)
+	new.leave(1)
+	local coins, waiting = new.coinsOf(1), 0
+	old.server:run(function()
+		old.store:StartSessionAsync("1"):MessageHandler(function()
+			waiting += 1
+		end)
+	end)
+	cloud:wait(1)
+	return `{coins} coins, {waiting} waiting`
 end)
 
 -- A driver stores a purchase, and crashes before Roblox has its answer. The buyer then joins a drop-in, and a driver.
@@ -76,10 +98,15 @@ return function()
 		it(`a driver with shareWith runs beside the drop-in, and an importer does not ({language})`, function()
 			-- The driver's leaderboard starts empty.
 			local moved = Regulars.report({ score = "none" })
-			expect(moveOn(language, "sharingDriver", RECEIVES_SHARED)).to.equal(`60 130 15 7; {moved}`)
+			expect(moveOn(language, "receivingDriver")).to.equal(`60 130 15 7; {moved}`)
 			local lockedOut =
 				Regulars.report({ gift = "outdated outdated", buyer = "outdated", member = "outdated", score = "none" })
 			expect(moveOn(language, "importingDriver")).to.equal(`outdated outdated 5 outdated; {lockedOut}`)
+		end)
+
+		it(`the sample for waiting gifts skips a compensated one, and leaves an unknown one ({language})`, function()
+			expect(receiveGifts(language, "receivingDriver")).to.equal("107 coins, 1 waiting")
+			expect(receiveGifts(language, "sharingDriver")).to.equal("100 coins, 3 waiting")
 		end)
 
 		it(`a drop-in grants a driver's purchase again, unless the product lists its id ({language})`, function()

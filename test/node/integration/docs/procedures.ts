@@ -77,6 +77,12 @@ function movedGame(...changes: ReadonlyArray<Readonly<Record<Language, Change>>>
 	};
 }
 
+/** Returns the sample of "Waiting gifts". Its message gets another name, since the procedures' game has a "gift". */
+function waitingGifts(language: Language): string {
+	const sample: Sample = { page: SWITCH, has: /receiveShared/, changes: () => [[/"gift"/, '"old gift"']] };
+	return codeOf("waitingGifts", sample, language);
+}
+
 const SAMPLES: Readonly<Record<string, Sample>> = {
 	plainImport: { page: IMPORTING, has: /Before Baton, each key/, exports: DRIVER },
 	markingCode: { page: IMPORTING, has: /isImported/, exports: ["isImported", "load", "save"] },
@@ -86,6 +92,7 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
 	skippedMigration: { ...laterMigration, changes: () => [[/^\tmigrateImports.*/m, ""]] },
 	locklessField: { page: "docs/lockless.md", has: /level/, exports: ["guilds"] },
 	sharingDriver: { ...sharingDriver, changes: () => [WITHOUT_ATTACH] },
+	receivingDriver: { ...sharingDriver, changes: (language) => [[WITHOUT_ATTACH[0], waitingGifts(language)]] },
 	liveInStudio: { ...sharingDriver, changes: () => [WITHOUT_ATTACH, [/shareWith(:| =)/, 'studio$1 "live", $&']] },
 	keyCheck: { page: SWITCH, has: /No data\./ },
 	importingDriver: { page: IMPORTING, has: /fromProfileStore\(/, exports: DRIVER },

@@ -171,6 +171,9 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/support.md", has: /bannedUntil/ },
 	// A counter in a form that needs Flamework. A spec of the recipes plays it.
 	{ page: "docs/recipes.md", has: /VisitCounter/ },
+	// The specs of their procedures play these.
+	{ page: "docs/support.md", has: /isSound/ },
+	{ page: "docs/from-profilestore.md", has: /receiveShared/ },
 ];
 
 const CHANGES_DATA =
