@@ -74,6 +74,7 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 		sections: {
 			Members: [["src/driver/dataDriver#DataDriver#new"], ["src/driver/dataDriver#DataDriver", "driver."]],
 			"Load and peek options": [["src/driver/options#LoadOptions"], ["src/driver/options#PeekOptions"]],
+			"Message options": [["src/driver/options#MessageOptions"]],
 		},
 	},
 	profile: {
