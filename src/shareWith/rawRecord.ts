@@ -38,13 +38,18 @@ export function processedSentIds(record: RawRecord): ReadonlyArray<string> {
 	return sentIds(record).filter((id) => !waiting.includes(id));
 }
 
-/** Adds another version's ids to `CKSent`. They get the number 0, since their own may name another update by now. */
-export function withSentIds<R extends RawRecord>(record: R, ids: ReadonlyArray<string>): R {
+/** Adds another version's entries to `CKSent`, except for ids that it has or would have forgotten. */
+export function withSent<R extends RawRecord>(record: R, entries: NonNullable<RawRecord["CKSent"]>): R {
 	const own = sentIds(record);
-	const missing = ids.filter((id) => !isAmong(id, own));
-	const remembered = withIds([...missing, ...own], []);
-	const added = missing.mapFiltered((id) => (remembered.includes(id) ? ([id, 0] as const) : undefined));
+	const remembered = withIds([...entries.map(([id]) => id), ...own], []);
+	const added = entries.filter(([id]) => !isAmong(id, own) && remembered.includes(id));
 	return added.isEmpty() ? record : { ...record, CKSent: [...added, ...(record.CKSent ?? [])] };
+}
+
+/** Adds another version's processed ids. They get the number 0, since their own may name another update by now. */
+export function withProcessedIds<R extends RawRecord>(record: R, ids: ReadonlyArray<string>): R {
+	const entries = ids.map((id) => [id, 0] as const);
+	return withSent(record, entries);
 }
 
 /**
@@ -54,7 +59,7 @@ export function withSentIds<R extends RawRecord>(record: R, ids: ReadonlyArray<s
 export function withIdsOfFirstMessages<R extends RawRecord>(written: R, stored: unknown): R {
 	const { Data, CKSent, CKPosted } = recordOf(stored);
 	if (Data !== undefined || (CKSent ?? CKPosted) === undefined) return written;
-	return withSentIds({ ...written, CKSent, CKPosted: written.CKPosted ?? CKPosted }, processedSentIds(written));
+	return withProcessedIds({ ...written, CKSent, CKPosted: written.CKPosted ?? CKPosted }, processedSentIds(written));
 }
 
 /** Merges into `updates` the entries of `stored` that were added or changed since `seen` was read. */

@@ -1,3 +1,4 @@
+import { World } from "../../../kit/cloud/world";
 import { KEPT } from "../../../src/record/inbox/inbox";
 import { receipts } from "../../../src/receipts/receipts";
 import { same, textOf } from "../assertions";
@@ -19,6 +20,13 @@ function sendToHandler(gifts: GiftGame, id: string): number {
 
 function restore(gifts: GiftGame, moment: number): void {
 	gifts.office.ask((desk) => desk.restore(USER, moment)).unwrap();
+}
+
+/** Returns false for the read with which an update refreshes its cached value. For `decides` of a fault. */
+function isPlainRead(world: World): boolean {
+	return world.trace
+		.select({ key: KEY, op: "UpdateAsync" })
+		.every((call) => call.outcome !== "cached" || call.at < world.now());
 }
 
 /** Processes a receipt for 100 coins on a new driver's server. */
@@ -122,6 +130,21 @@ export = () => {
 			}));
 	});
 
+	it("rule S28: a handler's message can be sent again after a wipe and an overwrite without its update", () =>
+		withGifts("ProfileService", (gifts) => {
+			gifts.visitDropIn();
+			sendToHandler(gifts, "outage");
+			gifts.onDropIn((at) => {
+				const view = at.view();
+				at.wipe();
+				gifts.keepVersion();
+				at.server.run(() => view.ClearGlobalUpdates());
+				at.write(view);
+			});
+			sendToHandler(gifts, "outage");
+			same(gifts.visitDropIn(), 1500, "coins");
+		}));
+
 	for (const library of LIBRARIES) {
 		describe(`rule S28: with the drop-in for ${library}`, () => {
 			it("Steal removes the messages that the holder's log has applied", () =>
@@ -153,17 +176,47 @@ export = () => {
 						holder.earn(profile, 500);
 						world.wait(8);
 						holder.server.crash();
-						// An update begins with a read of its own, which must work.
-						const decides = () =>
-							holder
-								.updates({ key: KEY })
-								.every((call) => call.outcome !== "cached" || call.at < world.now());
+						const decides = () => isPlainRead(world);
 						const reads = { service: "DataStore", op: "GetAsync", key: KEY } as const;
 						const fault = world.faults.add({ ...reads, effect: "failBefore", count, decides });
 						same(at.load(true).Data.coins, coins, "coins");
 						same(fault.hits, math.min(count, 4), "the failed reads");
 					}));
 			}
+
+			it("Steal keeps an overwrite that follows the holder's release", () =>
+				withGifts(library, (gifts, world) => {
+					const holder = gifts.driver();
+					const { player } = holder.join();
+					const [thief, editor] = [gifts.dropIn(), gifts.dropIn()];
+					world.wait(20);
+					// The steal reads the record after the release, and writes it after the overwrite.
+					const slow = { service: "DataStore", key: KEY, server: thief.server, effect: "delay" } as const;
+					const once = { ...slow, stage: "arrive", count: 1, seconds: 1.5 } as const;
+					const read = world.faults.add({ ...once, op: "GetAsync", decides: () => isPlainRead(world) });
+					thief.server.spawn(() => thief.load(true));
+					world.waitUntil(() => read.hits > 0);
+					world.faults.add({ ...once, op: "UpdateAsync" });
+					holder.server.leave(player);
+					world.wait(2);
+					const view = editor.view();
+					view.Data.coins += 500;
+					editor.write(view);
+					world.wait(20);
+					same(textOf(gifts.record().Data), textOf({ coins: 1500 }), "the data");
+				}));
+
+			it("an overwrite keeps a redirected message that a restore has put back", () =>
+				withGifts(library, (gifts) => {
+					gifts.visit();
+					const waits = send(gifts, 500, "outage");
+					sendToHandler(gifts, "outage");
+					gifts.visitDropIn();
+					restore(gifts, waits);
+					gifts.keepVersion();
+					gifts.onDropIn((at) => at.write(at.view()));
+					same(gifts.visit(), 1500, "coins");
+				}));
 
 			it("an overwrite removes a message that arrived while its view was reading the holder's log", () =>
 				withGifts(library, (gifts, world) => {
@@ -172,7 +225,7 @@ export = () => {
 					const at = gifts.dropIn();
 					world.wait(20);
 					const slow = { server: at.server, effect: "delay", stage: "respond", seconds: 10 } as const;
-					world.faults.add({ ...slow, service: "DataStore", op: "GetAsync", key: KEY, count: 1 });
+					world.faults.add({ ...slow, service: "DataStore", op: "GetAsync", key: KEY, nth: 2, count: 1 });
 					holder.start(() => {
 						holder.server.task.wait(0.5);
 						holder.gift.send(USER, { coins: 500 });

@@ -281,12 +281,13 @@ export = () => {
 				expectText(at.server.warnings.join(), "[foreign_messages]", "receiveShared");
 			}));
 
-		it("is rejected if it is misspelled, invalid, given twice, or the driver does not share", () =>
+		it("warns if it is misspelled, and throws if it is invalid, given twice, or the driver does not share", () =>
 			withGifts("ProfileStore", (_, world) => {
 				const shares = new Game(world, { driver: { shareWith: "ProfileStore" } });
 				const define = (at: Game, name: string, options: unknown) => () =>
 					at.run(() => at.driver.message(name, onlyCoins, options as MessageOptions));
-				thrownBy(define(shares, "gift", { recieveShared: true }), 'no option "recieveShared"');
+				define(shares, "misspelled", { recieveShared: true })();
+				expectText(shares.server.warnings.join(), 'no option "recieveShared"', "[unknown_option]");
 				thrownBy(define(shares, "gift", { receiveShared: "locked" }), 'must be a boolean or "active"');
 				thrownBy(define(new Game(world), "gift", RECEIVES), '"gift"', 'needs a driver with "shareWith"');
 				define(shares, "gift", RECEIVES)();
