@@ -2,6 +2,7 @@ import type { SeedReport } from "../host/protocol.ts";
 
 /** How the counts of the judge begin, as in `test/simulation/judge/judge.ts`. */
 const EXEMPTED = "exempted: ";
+const UNCHECKED = "unchecked: ";
 const JUDGED = "edits judged";
 
 /** A failing seed: what broke, what had to go wrong for it, and what happened. */
@@ -30,7 +31,8 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 	const others = [...counts.keys()]
 		.filter(
 			(what) =>
-				!rareStates.includes(what) && !["fault ", EXEMPTED, JUDGED].some((start) => what.startsWith(start)),
+				!rareStates.includes(what) &&
+				!["fault ", EXEMPTED, UNCHECKED, JUDGED].some((start) => what.startsWith(start)),
 		)
 		.sort();
 	const failed = reports.filter(({ failure }) => failure !== undefined).map(({ seed }) => seed);
@@ -47,6 +49,7 @@ export function searchText(reports: ReadonlyArray<SeedReport>, rareStates: Reado
 		...section("Whatever else happened:", others),
 		...section("Rare states reached:", rareStates),
 		...linesOf(counts, EXEMPTED, `Exemptions, by how many edits or calls needed each${judged}:`),
+		...linesOf(counts, UNCHECKED, "Not checked:"),
 		`${reports.length} seeds${played}; ${failed.length} failed${failed.length > 0 ? `: ${failed.join(", ")}` : ""}`,
 	].join("\n");
 }

@@ -33,3 +33,19 @@ test("the search prints the judge's counts under their headings", () => {
 	assert.match(text, /Exemptions.*6 edits were judged.*\n +6 {2}lost lock\n.*0 failed$/);
 	assert.doesNotMatch(text, /Faults that hit|server-hours/);
 });
+
+test("the search lists an exemption that no seed has needed, and what went unchecked", () => {
+	const source = read("test/simulation/judge/judge.ts");
+	const [exempted, unchecked] = ["EXEMPTED", "UNCHECKED"].map(
+		(name) => new RegExp(`${name} = "(.*)"`).exec(source)![1]!,
+	);
+	const counts = [
+		{ what: `${exempted}old bug`, times: 0 },
+		{ what: `${unchecked}trades`, times: 2 },
+	];
+	const report: SeedReport = { seed: 1, mood: "calm", serverSeconds: 0, writes: 0, seconds: 0, counts };
+	assert.match(
+		searchText([report, report], []),
+		/^Exemptions.*\n +0 {2}old bug\nNot checked:\n +4 {2}trades\n.*0 failed$/,
+	);
+});

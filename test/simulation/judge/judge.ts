@@ -14,6 +14,7 @@ import { judgeRevoked } from "./redoRecords";
 
 /** The prefixes of the counters that the search prints. */
 export const EXEMPTED = "exempted: ";
+export const UNCHECKED = "unchecked: ";
 export const JUDGED = "edits judged";
 
 /** Receives a game's broken rules and counters. */

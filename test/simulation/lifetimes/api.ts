@@ -21,6 +21,16 @@ export const GUILD = "Guild_1";
 /** The name of the driver's message, whose value is an action's id. */
 export const GIFT = "gift";
 
+/** A handler's message. Its `Type` is an action's id. */
+export interface Gift {
+	readonly Type: string;
+}
+
+/** Returns the action's id from the value of a driver's or a handler's message. */
+export function giftId(value: unknown): string {
+	return typeIs(value, "string") ? value : (value as Gift).Type;
+}
+
 export const keyOf = (user: number): string => `Player_${user}`;
 export const newData = (version: number): LifeData => ({ version, tags: new Map(), total: 0 });
 

@@ -1,7 +1,7 @@
 import type * as Baton from "../../../src";
 import { Platform } from "../../../src/platform/platform";
 import { STORE } from "../fleet/games";
-import { Api, depositOn, GIFT, LifeData, mark, newData, outcomeOf, Session } from "./api";
+import { Api, depositOn, GIFT, giftId, LifeData, mark, newData, outcomeOf, Session } from "./api";
 import { Deployment } from "./deployments";
 
 const PRODUCT = 7;
@@ -20,24 +20,39 @@ function migrationsTo(version: number): Array<Baton.Migration> {
 	return migrations;
 }
 
+/** Converts the original library's data, and applies its waiting messages, as the manual's importer does. */
+function imported(old: unknown, messages: ReadonlyArray<unknown>): LifeData {
+	const stored = (old ?? newData(0)) as LifeData;
+	const data = { ...stored, tags: new Map([...stored.tags]) };
+	for (const message of messages) mark(data, giftId(message));
+	return data;
+}
+
 function profileOf({ profile }: Session): Baton.Profile<LifeData> {
 	return profile as Baton.Profile<LifeData>;
 }
 
 /** The game on a `DataDriver` of this or an earlier release. Call it on the server. */
 export function driverApi(baton: typeof Baton, platform: Platform, deployment: Deployment): Api {
-	const { version, library, options } = deployment;
+	const { version, library, imports, receiveShared, options } = deployment;
+	const oldRecords =
+		imports === true
+			? { importLegacy: baton.fromProfileStore(imported), migrateImports: true }
+			: { shareWith: library, migrateShared: library !== undefined ? true : undefined };
 	const driver = new baton.DataDriver<LifeData>({
 		...options,
 		name: STORE,
 		defaults: newData(version),
 		migrations: migrationsTo(version),
 		check: (data) => (data as LifeData).version === version,
-		shareWith: library,
-		migrateShared: library !== undefined ? true : undefined,
+		...oldRecords,
 		platform,
 	});
-	const gift = driver.message<string>(GIFT, baton.editing(mark));
+	const gift = driver.message<string>(
+		GIFT,
+		baton.editing((data: LifeData, value: unknown) => mark(data, giftId(value))),
+		{ receiveShared },
+	);
 	const deposit = depositOn(baton, platform, driver);
 	driver.attach();
 	const processReceipt = baton.receipts(driver, {

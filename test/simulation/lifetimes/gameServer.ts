@@ -39,12 +39,12 @@ export function startGameServer(world: World, boot: Boot, deployment: Deployment
 	world.trace.note(server.name, `is ${describeDeployment(deployment)}, as ${server.jobId}`);
 	const { platform } = server;
 	const api = server.run(() => {
-		if (original !== undefined) return profileApi(original.module, library === "ProfileService", platform);
+		if (original !== undefined) return profileApi(original.module, deployment, platform);
 		const baton = isLastRelease ? released(LAST_RELEASE) : Current;
 		if (kind === "driver") return driverApi(baton, platform, deployment);
 		const module = dropInOf(deployment, platform);
 		module.SetConstant("LOG_STORE", options.logStore ?? "memoryStore");
-		return profileApi(module, library === "ProfileService", platform, baton);
+		return profileApi(module, deployment, platform, baton);
 	});
 	return { server, deployment, api };
 }

@@ -1,21 +1,33 @@
 import { RawRecord } from "../../../src/shareWith/rawRecord";
 import { Findings } from "../common/sideGame";
 import { STORE } from "../fleet/games";
-import { EXEMPTED } from "../judge/judge";
-import { Action, ActionKind, EXEMPTIONS, recipientOf } from "./actions";
+import { Action, ActionKind, recipientOf } from "./actions";
 import { GUILD, GUILDS, keyOf, LifeData, Outcome, USERS } from "./api";
+import { Commits } from "./commits";
 import { Deployment } from "./deployments";
-import { fateOf, Past, Replacement, whyRepeated } from "./replacements";
-import { stateOf, StoredState } from "./storedState";
+import { EXEMPTIONS } from "./exemptions";
+import { Logs } from "./logs";
+import { isOutdatedSteal, whyDropped, whyRepeated } from "./replacements";
+import { Restores } from "./restores";
+import { hasMessage, stateOf, StoredState, Tags } from "./storedState";
+import { Takeovers } from "./takeovers";
+import { Verdicts } from "./verdicts";
+import { countCommit, problemAtEnd } from "./wholeActions";
+import { describeChange, tagsOnlyIn, Write, WriteKind } from "./write";
 
 /** What a life has promised one user. A restore, overwrite or erasure begins a new epoch, with new promises. */
-interface Account extends Past {
+interface Account {
 	epoch: number;
+	/** The epoch that the last erasure began. */
+	erasedIn: number;
 	stored: StoredState;
 	/** The actions that are stored or confirmed, which every later load must have. */
 	readonly kept: Set<string>;
 	/** The messages that have arrived, which the data must have by the end. */
 	readonly owed: Set<string>;
+	/** As in `Past`. */
+	readonly rolledBack: Set<string>;
+	hasReusedIds: boolean;
 }
 
 /** What a user's load must contain, as of its start. */
@@ -30,19 +42,22 @@ export class Ledger {
 	/** The deployment of each game server, by its name. */
 	public readonly deployments = new Map<string, Deployment>();
 	public writes = 0;
+	public readonly verdicts: Verdicts;
+	public readonly takeovers: Takeovers;
+	public readonly restores: Restores;
+	private readonly logs: Logs;
+	private readonly commits: Commits;
 	private readonly accounts = new Map<number, Account>();
 	/** The overwrites that are not stored yet. A later restore may bring back the tag of one that was. */
-	private readonly openOverwrites = new Set<string>();
-	/** What each restore has replaced, by its id. */
-	private readonly restores = new Map<string, StoredState>();
-	private readonly reported = new Set<string>();
+	private readonly openOverwrites = new Map<string, WriteKind>();
 
 	public constructor(private readonly findings: Findings) {
 		const { world } = findings;
 		for (const user of USERS) {
-			const stored = stateOf(undefined);
+			const stored = stateOf();
 			this.accounts.set(user, {
 				epoch: 0,
+				erasedIn: 0,
 				stored,
 				kept: new Set(),
 				owed: new Set(),
@@ -54,6 +69,11 @@ export class Ledger {
 			const user = name === STORE ? USERS.find((each) => keyOf(each) === key) : undefined;
 			if (user !== undefined) this.stored(user, world.store(STORE).get<RawRecord>(key), `${writer}`);
 		};
+		this.verdicts = new Verdicts(findings);
+		this.logs = new Logs(world);
+		this.commits = new Commits(world);
+		this.takeovers = new Takeovers(findings, this.verdicts, this.logs);
+		this.restores = new Restores(findings, this.verdicts, this.commits);
 	}
 
 	public epochOf(user: number): number {
@@ -61,17 +81,19 @@ export class Ledger {
 	}
 
 	/** Records a new action. `epochs` are those of the sessions in which it is made. */
-	public begin(
-		kind: ActionKind,
-		isOnDriver: boolean,
-		users: ReadonlyArray<number>,
-		epochs: ReadonlyArray<number> = [],
-	): Action {
+	public begin(kind: ActionKind, users: ReadonlyArray<number>, epochs: ReadonlyArray<number> = []): Action {
 		const id = `${kind}${this.actions.size() + 1}`;
 		const allEpochs = users.map((user, index) => epochs[index] ?? this.epochOf(user));
-		const action: Action = { id, kind, users, epochs: allEpochs, isOnDriver, outcome: "unknown" };
+		const action: Action = { id, kind, users, epochs: allEpochs, outcome: "unknown" };
 		this.actions.set(id, action);
-		if (kind === "overwrite") this.openOverwrites.add(id);
+		return action;
+	}
+
+	/** Records a new overwrite by `server`, of the newest data or of an earlier version. */
+	public beginOverwrite(user: number, server: string, isOfVersion: boolean): Action {
+		const action = this.begin("overwrite", [user]);
+		this.openOverwrites.set(action.id, isOfVersion ? "rollback" : "overwrite");
+		this.takeovers.forces(user, server);
 		return action;
 	}
 
@@ -88,9 +110,20 @@ export class Ledger {
 		});
 	}
 
-	/** Returns the messages that wait in a user's record. */
-	public waitingFor(user: number): Array<Action> {
-		return this.accounts.get(user)!.stored.waiting.map((id) => this.actions.get(id)!);
+	/** Returns the sends that `sender` has made with an id. */
+	public sendsOf(sender: Action["sender"]): Array<Action> {
+		return [...this.actions]
+			.mapFiltered(([, each]) => (each.sender === sender ? each : undefined))
+			.sort((a, b) => a.id < b.id);
+	}
+
+	/** Returns true if a send may be repeated under its id, which it may not while an erasure has removed it. */
+	public mayResend({ id, users: [user], epochs }: Action): boolean {
+		const { erasedIn, stored } = this.accounts.get(user)!;
+		const isErased = erasedIn > epochs[0] && !hasMessage(stored, id);
+		if (isErased) this.verdicts.exempt(id, EXEMPTIONS.erasedId);
+		else if (stored.tags.has(id)) this.findings.count("a send that is repeated after its delivery");
+		return !isErased;
 	}
 
 	public expectationOf(user: number): Expectation {
@@ -101,74 +134,67 @@ export class Ledger {
 	public loaded(user: number, data: LifeData, { epoch, kept }: Expectation, server: string): void {
 		this.checkCounts(user, data, `the load on ${server}`);
 		if (epoch !== this.epochOf(user)) return;
-		for (const id of kept) if (!data.tags.has(id)) this.broken(user, id, `is lost in the load on ${server}`);
+		for (const id of kept)
+			if (!data.tags.has(id)) this.verdicts.broken(user, id, `is lost in the load on ${server}`);
 	}
 
-	/** Checks the users' last data. `readsUpdates` is false if no server with handlers can load them any more. */
-	public finish(last: ReadonlyMap<number, LifeData>, readsUpdates: boolean): void {
-		const timesIn = (user: number, id: string): number => math.min(last.get(user)!.tags.get(id) ?? 0, 1);
-		const isUnread = (action: Action, user: number): boolean => {
-			const isWaiting =
-				!readsUpdates && user === recipientOf(action) && !action.isOnDriver && timesIn(user, action.id) === 0;
-			if (isWaiting) this.exempt(action.id, EXEMPTIONS.unreadUpdate);
+	/** Checks that a long visit of all users to a driver with `receiveShared` has left no message for a handler. */
+	public visited({ receiveShared }: Deployment): void {
+		if (receiveShared === undefined) return;
+		for (const [user, { stored }] of this.accounts)
+			for (const id of stored.updates)
+				if (receiveShared !== "active" || !stored.lockedUpdates.includes(id))
+					this.verdicts.broken(user, id, "is not delivered by a driver with receiveShared");
+	}
+
+	/** Checks the users' last data. `hasHandlers` is false if no server with handlers can load them any more. */
+	public finish(last: ReadonlyMap<number, LifeData>, hasHandlers: boolean): void {
+		const tagsOf = (user: number): Tags => last.get(user)!.tags;
+		const isUnread = (user: number, id: string): boolean => {
+			const { updates, boundUpdates } = this.accounts.get(user)!.stored;
+			const isWaiting = !hasHandlers && !tagsOf(user).has(id) && [...updates, ...boundUpdates].includes(id);
+			if (isWaiting) this.verdicts.exempt(id, EXEMPTIONS.unreadUpdate);
 			return isWaiting;
 		};
-		for (const [user, { owed, stored }] of this.accounts) {
+		for (const [user, { owed }] of this.accounts) {
 			this.checkCounts(user, last.get(user)!, "the last data");
-			for (const id of owed) {
-				if (timesIn(user, id) === 1 || (stored.waiting.includes(id) && isUnread(this.actions.get(id)!, user)))
-					continue;
-				this.broken(user, id, "has arrived, and is never applied");
-			}
+			for (const id of owed)
+				if (!tagsOf(user).has(id) && !isUnread(user, id))
+					this.verdicts.broken(user, id, "has arrived, and is never applied");
 		}
 		const guild = stateOf(this.findings.world.store(GUILDS).get<RawRecord>(GUILD)).tags;
 		for (const [id, action] of this.actions) {
-			const { kind, users, epochs, outcome } = action;
-			const [first, final] = [users[0], users[users.size() - 1]];
-			if ((guild.get(id) ?? 0) > 1) this.broken(first, id, "is applied twice to the guild");
+			const { users, epochs } = action;
+			if ((guild.get(id) ?? 0) > 1) this.verdicts.broken(users[0], id, "is applied twice to the guild");
 			// The partners of a player whose data was replaced keep what they received.
-			if (users.some((user, index) => epochs[index] !== this.epochOf(user)) || isUnread(action, final)) continue;
-			const times = users.map((user) => timesIn(user, id));
-			if (kind === "deposit") {
-				const [given, refunded] = [timesIn(first, `${id} given`), timesIn(first, `${id} refunded`)];
-				if (given + refunded !== times[0]) this.broken(first, id, "is not either given or refunded");
-				times[0] = given;
-				times.push(guild.get(id) ?? 0);
-			}
-			if (times.some((each) => each !== times[0])) this.broken(first, id, `is split: ${times.join(" and ")}`);
-			else if (outcome === (times[0] === 0 ? "confirmed" : "rejected"))
-				this.broken(first, id, `was ${outcome}, and is applied ${times[0]} times`);
-			// Roblox repeats a receipt until it is granted.
-			else if (kind === "buy" && times[0] === 0) this.broken(first, id, "is never granted");
+			const isReplaced = users.some((user, index) => epochs[index] !== this.epochOf(user));
+			countCommit(this.findings, action, !isReplaced);
+			if (isReplaced || isUnread(users[users.size() - 1], id)) continue;
+			const problem = problemAtEnd(action, users.map(tagsOf), guild);
+			if (problem !== undefined) this.verdicts.broken(users[0], id, problem);
 		}
 	}
 
 	private stored(user: number, record: RawRecord | undefined, writer: string): void {
 		const account = this.accounts.get(user)!;
 		const [before, after] = [account.stored, stateOf(record)];
+		const write: Write = { user, before, after, writer, by: this.deployments.get(writer) };
 		account.stored = after;
 		this.writes += 1;
-		const added = [...after.tags].mapFiltered(([id]) => (before.tags.has(id) ? undefined : id)).sort();
-		const lost = [...before.tags].mapFiltered(([id]) => (after.tags.has(id) ? undefined : id)).sort();
-		const loses = lost.isEmpty() ? "" : `, loses [${lost.join()}]`;
-		const change =
-			record === undefined ? "is removed" : `gains [${added.join()}]${loses}, waiting [${after.waiting.join()}]`;
+		const change = record === undefined ? "is removed" : describeChange(write);
 		this.findings.world.trace.note("store", `${keyOf(user)} by ${writer} ${change}`);
-		const isOverwrite = added.some((id) => this.openOverwrites.delete(id));
-		const isRestore = after.restoreId !== undefined && !this.restores.has(after.restoreId);
-		if (isRestore) this.checkUndo(user, before, after);
-		if (isRestore || isOverwrite)
-			this.replaced(user, { before, after, isRestore, by: this.deployments.get(writer) });
-		if (isRestore || isOverwrite || record === undefined) {
-			this.findings.count(isRestore ? "a restore" : isOverwrite ? "an overwrite" : "an erasure");
-			for (const id of account.owed)
-				if (!after.tags.has(id) && !after.waiting.includes(id)) account.rolledBack.add(id);
-			account.epoch += 1;
-			account.kept.clear();
-			account.owed.clear();
-		} else {
-			for (const id of lost) this.broken(user, id, `is removed by ${writer}`);
+		const isRestore = this.restores.stored(write);
+		const kind = isRestore ? "restore" : record === undefined ? "erasure" : this.kindOf(write);
+		this.takeovers.stored(write, kind);
+		this.countStates(write);
+		for (const id of [...after.waiting, ...tagsOnlyIn(after, before)]) {
+			const action = this.actions.get(id);
+			if (action === undefined || recipientOf(action) !== user) continue;
+			action.isRedirected ||= kind === "ordinary" && before.inbox.includes(id) && after.updates.includes(id);
+			action.mayRepeat ??= whyRepeated(action, write, kind);
 		}
+		if (kind !== "ordinary") this.replaced(write, kind);
+		else for (const id of tagsOnlyIn(before, after)) this.verdicts.broken(user, id, `is removed by ${writer}`);
 		account.hasReusedIds ||= after.lastUpdate < before.lastUpdate;
 		for (const [id] of after.tags) {
 			account.kept.add(id);
@@ -178,28 +204,49 @@ export class Ledger {
 		if (after.data !== undefined) this.checkCounts(user, after.data, `the write of ${writer}`);
 	}
 
-	/** Remembers what a restore replaces, and checks that its undo brings all of that back. */
-	private checkUndo(user: number, before: StoredState, { restoreId, tags }: StoredState): void {
-		this.restores.set(restoreId!, before);
-		const [undoneId] = restoreId!.match("^undo:(.+)$");
-		const undone = undoneId !== undefined ? this.restores.get(undoneId as string) : undefined;
-		if (undone === undefined) return;
-		this.findings.count("an undo");
-		for (const [id] of undone.tags) if (!tags.has(id)) this.broken(user, id, "is not brought back by the undo");
+	/** Returns the kind of a write that is neither a restore nor an erasure. An overwrite then counts as stored. */
+	private kindOf(write: Write): WriteKind {
+		const { before, after } = write;
+		for (const id of tagsOnlyIn(after, before)) {
+			const kind = this.openOverwrites.get(id);
+			if (this.openOverwrites.delete(id)) return kind!;
+		}
+		if (!isOutdatedSteal(write)) return "ordinary";
+		this.verdicts.exempt(`write ${this.writes}`, EXEMPTIONS.oldStealData);
+		return "rollback";
 	}
 
-	/** Checks that a restore or overwrite drops no waiting message that its data lacks, and notes what may repeat. */
-	private replaced(user: number, replacement: Replacement): void {
-		const { before, after } = replacement;
-		for (const id of before.waiting) {
+	/** Counts the rare states that a write shows. */
+	private countStates({ before, after, by }: Write): void {
+		const count = (what: string, isSo: boolean): void => this.findings.count(what, isSo ? 1 : 0);
+		count("an import", by?.imports === true && before.data !== undefined && !before.hasMeta && after.hasMeta);
+		count(
+			"a gift that receiveShared takes",
+			by?.receiveShared !== undefined && before.updates.some((id) => after.inbox.includes(id)),
+		);
+	}
+
+	/** Begins a new epoch. Checks that a restore or overwrite drops no waiting message that its data lacks. */
+	private replaced(write: Write, kind: WriteKind): void {
+		const { user, before, after } = write;
+		const account = this.accounts.get(user)!;
+		this.findings.count(kind === "restore" ? "a restore" : kind === "erasure" ? "an erasure" : "an overwrite");
+		const logged = this.logs.of(user, before.lock)?.tags ?? new Map<string, number>();
+		const ofHolder = new Set([...logged, ...this.commits.tagsIn(user, before, math.huge)].map(([tag]) => tag));
+		for (const id of kind !== "erasure" ? before.waiting : []) {
 			if (after.tags.has(id)) this.findings.count("a waiting message that the restored data includes");
-			const fate = fateOf(this.actions.get(id)!, replacement, this.accounts.get(user)!);
-			if (fate === "dropped") this.broken(user, id, "is dropped while it waits");
-			else if (fate !== "kept" && fate !== "rolled back") this.exempt(id, fate);
+			if (hasMessage(after, id)) continue;
+			const why = whyDropped(id, write, kind, { ...account, ofHolder });
+			if (why === undefined) this.verdicts.broken(user, id, "is dropped while it waits");
+			else this.verdicts.exempt(id, why);
 		}
 		for (const id of after.waiting)
 			if (!before.waiting.includes(id)) this.findings.count("a message that waits again");
-		for (const [, action] of this.actions) action.mayRepeat ??= whyRepeated(action, replacement);
+		for (const id of account.owed) if (!hasMessage(after, id)) account.rolledBack.add(id);
+		account.epoch += 1;
+		if (kind === "erasure") account.erasedIn = account.epoch;
+		account.kept.clear();
+		account.owed.clear();
 	}
 
 	private checkCounts(user: number, { tags, total }: LifeData, where: string): void {
@@ -208,21 +255,9 @@ export class Ledger {
 			sum += times;
 			if (times === 1) continue;
 			const excuse = this.actions.get(id)?.mayRepeat;
-			if (excuse === undefined) this.broken(user, id, `is applied ${times} times in ${where}`);
-			else this.exempt(id, excuse);
+			if (excuse === undefined) this.verdicts.broken(user, id, `is applied ${times} times in ${where}`);
+			else this.verdicts.exempt(id, excuse);
 		}
-		if (sum !== total) this.broken(user, "the total", `is ${total} beside ${sum} tags in ${where}`);
-	}
-
-	/** Counts an exemption once for each action. */
-	private exempt(id: string, why: string): void {
-		if (!this.reported.has(`${id} ${why}`)) this.findings.count(EXEMPTED + why);
-		this.reported.add(`${id} ${why}`);
-	}
-
-	/** Reports the first problem with each action. */
-	private broken(user: number, id: string, problem: string): void {
-		if (!this.reported.has(id)) this.findings.broken(keyOf(user), `${id} ${problem}`);
-		this.reported.add(id);
+		if (sum !== total) this.verdicts.broken(user, "the total", `is ${total} beside ${sum} tags in ${where}`);
 	}
 }

@@ -7,10 +7,9 @@ import { released } from "../../specs/releases/builds";
 import { drawWorld, FOR_ORIGINALS } from "../common/platforms";
 import { awaitRecovery, REJOIN_SECONDS } from "../common/recoveryBound";
 import { Findings } from "../common/sideGame";
-import { Library } from "../fleet/games";
 import { SeedReport } from "../runSeed";
 import { keyOf, LifeData, USERS } from "./api";
-import { Deployment, drawDeployment, pick } from "./deployments";
+import { Deployment, drawDeployment, Origin, pick } from "./deployments";
 import { GameServer, LAST_RELEASE, startGameServer } from "./gameServer";
 import { Ledger } from "./ledger";
 import { Operator } from "./operator";
@@ -24,6 +23,12 @@ export const RARE_STATES = [
 	"a waiting message that the restored data includes",
 	"an undo",
 	"an erasure",
+	"an import",
+	"a restore that rolls data back",
+	"a logged edit that another server has stored",
+	"a send that is repeated after its delivery",
+	"a gift that receiveShared takes",
+	"a logged edit that a Steal has stored",
 ];
 
 const STEPS = 16;
@@ -61,13 +66,13 @@ class Life {
 		this.operator = new Operator(this.world, ledger, this.players, random.fork("operator"));
 	}
 
-	public play(library: Library | undefined): void {
+	public play(origin: Origin): void {
 		const { random, world } = this;
 		const hasOperator = random.chance(0.65);
 		let deployment: Deployment | undefined;
 		for (const number of $range(1, random.integer(3, 7))) {
 			world.trace.note("game", `deployment ${number} begins`);
-			deployment = drawDeployment(random, library, deployment);
+			deployment = drawDeployment(random, origin, deployment);
 			this.playDeployment(deployment, hasOperator);
 			world.wait(this.running().isEmpty() ? pick(random, GAPS) : pick(random, [2, 22, 90]));
 		}
@@ -164,15 +169,16 @@ class Life {
 	}
 
 	/**
-	 * Lets everybody visit the last deployment. A game without migrations then visits each other API too, since each
+	 * Lets everybody visit the last deployment. A game without migrations or imports then visits each other API too, since each
 	 * delivers only its own messages, and goes back to the original library.
 	 */
 	private finish(last: Deployment): void {
-		const isShared = last.library !== undefined && last.version === 0;
+		const isShared = last.library !== undefined && last.version === 0 && last.imports !== true;
 		// The originals cannot load a player whose trade was interrupted, until Baton has recovered it.
 		const stops = last.kind !== "original" ? [last] : [];
 		for (const kind of isShared ? (["dropIn", "driver", "original"] as const) : [])
-			if (kind !== last.kind || kind === "original") stops.push({ ...last, kind, isLastRelease: false });
+			if (kind !== last.kind || kind === "original")
+				stops.push({ kind, isLastRelease: false, library: last.library, version: 0, options: last.options });
 		let data: ReadonlyMap<number, LifeData> | undefined;
 		for (const deployment of stops) {
 			data = this.visitAll(this.start(deployment));
@@ -195,6 +201,7 @@ class Life {
 		if (!absent().isEmpty()) return undefined;
 		const data = new Map(USERS.map((user) => [user, players.visitOf(user)!.session!.data()]));
 		at.server.shutdown();
+		this.ledger.visited(at.deployment);
 		return data;
 	}
 }
@@ -203,7 +210,8 @@ class Life {
 export function playLife(seed: number, boot: Boot): SeedReport {
 	released(LAST_RELEASE);
 	const random = new SeededRandom(seed).fork("life");
-	const library = random.chance(0.7) ? pick(random, ["ProfileStore", "ProfileService"] as const) : undefined;
+	const library = random.chance(0.75) ? pick(random, ["ProfileStore", "ProfileService"] as const) : undefined;
+	const origin = { library, imports: library !== undefined && random.chance(0.2) };
 	const world = drawWorld({
 		seed,
 		profile: random.chance(0.5) ? "fast" : "live",
@@ -217,7 +225,7 @@ export function playLife(seed: number, boot: Boot): SeedReport {
 	const ledger = new Ledger(findings);
 	const isCalm = random.chance(0.15);
 	const life = new Life(findings, ledger, boot, random, isCalm);
-	const { failure, trace } = findings.play(`seed ${seed}, its life`, () => life.play(library));
+	const { failure, trace } = findings.play(`seed ${seed}, its life`, () => life.play(origin));
 	let serverSeconds = 0;
 	for (const { startedAt, endedAt = world.now() } of world.servers) serverSeconds += endedAt - startedAt;
 	return {

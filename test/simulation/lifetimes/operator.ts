@@ -4,8 +4,9 @@ import { SeededRandom } from "../../../kit/cloud/random";
 import { World } from "../../../kit/cloud/world";
 import { Result } from "../../../src/result";
 import { Office } from "../../specs/admin/office";
+import { Action } from "./actions";
 import { GIFT, USERS } from "./api";
-import { pick } from "./deployments";
+import { Deployment, pick } from "./deployments";
 import { GameServer } from "./gameServer";
 import { Ledger } from "./ledger";
 import { Players } from "./players";
@@ -26,20 +27,20 @@ export class Operator {
 		this.moments.push(this.world.cloudTime());
 	}
 
-	/** Sends each of some players a message with the admin CLI, for the API that `at` has. Yields. */
+	/**
+	 * Sends each of some players a message with the admin CLI, for the API that `at` has. Then repeats some sends under
+	 * their ids, including those that were for the other API. Yields.
+	 */
 	public compensate({ deployment }: GameServer): void {
-		const isOnDriver = deployment.kind === "driver";
+		const { ledger, random } = this;
 		for (const user of USERS) {
-			if (!this.random.chance(0.6)) continue;
-			const action = this.ledger.begin("send", isOnDriver, [user]);
-			const id = this.random.chance(0.25) ? action.id : undefined;
-			const sent = this.ask(`sends ${action.id} to user ${user}`, (desk) =>
-				isOnDriver
-					? desk.send(user, GIFT, action.id, id, false)
-					: desk.sendToHandler(user, GIFT, { Type: action.id }, id, false),
-			);
-			this.ledger.ended(action, sent.success ? "confirmed" : "unknown");
+			if (!random.chance(0.6)) continue;
+			const action = ledger.begin("send", [user]);
+			if (random.chance(0.4)) action.sender = "operator";
+			this.send(action, deployment);
 		}
+		for (const action of ledger.sendsOf("operator"))
+			if (random.chance(0.3) && ledger.mayResend(action)) this.send(action, deployment);
 	}
 
 	/** Replaces or erases the data of one player or of several, through the admin CLI or on `at`. Yields. */
@@ -48,9 +49,14 @@ export class Operator {
 		const users = random.chance(0.5) ? [pick(random, USERS)] : USERS.filter(() => random.chance(0.7));
 		const forAll = (step: (user: number) => void) => () => users.forEach(step);
 		const { restoreAt, overwrite } = at.api;
+		const { restores } = this.ledger;
 		const moment = this.drawMoment();
 		const restoring = (unixSeconds: number) =>
-			forAll((user) => this.ask(this.restoreText(user, unixSeconds), (desk) => desk.restore(user, unixSeconds)));
+			forAll((user) =>
+				this.ask(this.restoreText(user, unixSeconds), (desk) =>
+					restores.during(user, unixSeconds, undefined, () => desk.restore(user, unixSeconds)),
+				),
+			);
 		const undo = forAll((user) => this.ask(`undoes the restore of user ${user}`, (desk) => desk.undo(user)));
 		// An operator may find that they have chosen the wrong time.
 		const restore = (): void => {
@@ -58,17 +64,19 @@ export class Operator {
 			if (random.chance(0.6)) pick(random, [undo, undo, restoring(this.drawMoment())])();
 		};
 		const restoreInGame = forAll((user) =>
-			this.runOn(at, this.restoreText(user, moment), () => restoreAt!(user, moment)),
+			this.runOn(at, this.restoreText(user, moment), () =>
+				restores.during(user, moment, at.server.name, () => restoreAt!(user, moment)),
+			),
 		);
 		const overwriting = (versionsBack?: number) =>
 			forAll((user) => {
-				const { id } = this.ledger.begin("overwrite", false, [user]);
+				const { id } = this.ledger.beginOverwrite(user, at.server.name, versionsBack !== undefined);
 				const what = `${id} of user ${user}, ${versionsBack ?? 0} versions back`;
 				this.runOn(at, what, () => overwrite!(user, id, versionsBack));
 			});
-		// The manual forbids overwrites once a driver has migrations.
-		const isMigrated = [...this.ledger.deployments].some(([, { version }]) => version > 0);
-		const mayOverwrite = overwrite !== undefined && !isMigrated;
+		// The manual forbids overwrites once a driver has migrations or imports.
+		const mayOverwrite =
+			overwrite !== undefined && !this.hasHad(({ version, imports }) => version > 0 || imports === true);
 		pickOne(random, [
 			[4, restore],
 			[1, undo],
@@ -79,9 +87,30 @@ export class Operator {
 		]);
 	}
 
+	private hasHad(isSuch: (deployment: Deployment) => boolean): boolean {
+		return [...this.ledger.deployments].some(([, deployment]) => isSuch(deployment));
+	}
+
+	private send(action: Action, { kind }: Deployment): void {
+		const [user] = action.users;
+		const id = action.sender !== undefined ? action.id : undefined;
+		// A driver's message to a user who has never played would lock them out of the original libraries.
+		const sent = this.ask(
+			`sends ${action.id} to the ${kind === "driver" ? kind : "handler"} of user ${user}`,
+			(desk) =>
+				kind === "driver"
+					? desk.send(user, GIFT, action.id, id, false)
+					: desk.sendToHandler(user, GIFT, { Type: action.id }, id, true),
+		);
+		this.ledger.ended(action, sent.success ? "confirmed" : "unknown");
+	}
+
 	private erase(user: number, at: GameServer): void {
 		const epoch = this.ledger.epochOf(user);
-		if (this.random.chance(0.5)) this.ask(`erases user ${user}`, (desk) => desk.erase(user));
+		this.ledger.takeovers.erases(user);
+		// During an import, the manual forbids the original library's `RemoveAsync`.
+		const isForbidden = at.deployment.kind === "original" && this.hasHad(({ imports }) => imports === true);
+		if (isForbidden || this.random.chance(0.5)) this.ask(`erases user ${user}`, (desk) => desk.erase(user));
 		else this.runOn(at, `erases user ${user}`, () => at.api.erase(user));
 		if (this.ledger.epochOf(user) !== epoch) this.players.forgetReceipts(user);
 	}

@@ -1,9 +1,10 @@
 import { pickOne } from "../../../kit/chaos/chances";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { Findings } from "../common/sideGame";
-import { Action, ActionKind, EXEMPTIONS } from "./actions";
+import { Action, ActionKind } from "./actions";
 import { Outcome, Session, USERS } from "./api";
 import { pick } from "./deployments";
+import { EXEMPTIONS } from "./exemptions";
 import { GameServer } from "./gameServer";
 import { Ledger } from "./ledger";
 
@@ -51,6 +52,7 @@ export class Players {
 		const visit: Visit = { at, player: server.join(user), epoch: expectation.epoch, isLoading: true };
 		this.visits.set(user, visit);
 		this.note(at, `user ${user} joins`);
+		if (deployment.steals === true) this.ledger.takeovers.forces(user, server.name);
 		server.spawn(() => {
 			const isWanted = (): boolean => this.visits.get(user) === visit;
 			const session = api.open(visit.player, isWanted);
@@ -77,6 +79,8 @@ export class Players {
 
 	/** Ends a user's open receipts. An erased record remembers no ids, so the manual promises nothing for them. */
 	public forgetReceipts(user: number): void {
+		for (const { action } of this.receipts)
+			if (action.users[0] === user) this.ledger.verdicts.exempt(action.id, EXEMPTIONS.erasedId);
 		this.receipts = this.receipts.filter(({ action }) => action.users[0] !== user);
 	}
 
@@ -88,10 +92,8 @@ export class Players {
 			random,
 			USERS.filter((each) => each !== user),
 		);
-		const { send, trade, mail, deposit } = at.api;
-		const isVariant = random.chance(0.5);
-		const sendGift = () =>
-			this.begin(at, "send", [other], [], (id) => send(other, id, isVariant && random.chance(0.5)));
+		const { trade, mail, deposit } = at.api;
+		const sendGift = () => this.send(at, other);
 		const [visit, partner] = [this.visitOf(user), this.visitOf(other)];
 		const session = visit?.at === at ? visit.session : undefined;
 		if (session === undefined) return random.chance(0.5) ? this.join(user, at) : sendGift();
@@ -117,10 +119,23 @@ export class Players {
 				trade !== undefined && theirs !== undefined ? 4 : 0,
 				() =>
 					this.begin(at, "trade", [user, other], [visit!, partner!], (id) =>
-						trade!(session, theirs!, id, isVariant),
+						trade!(session, theirs!, id, random.chance(0.5)),
 					),
 			],
 		]);
+	}
+
+	/** Sends a gift to `user`. A driver may pass an id, or repeat an earlier send under its id instead. */
+	private send(at: GameServer, user: number): void {
+		const { random, ledger } = this;
+		const hasId = at.deployment.kind === "driver" && random.chance(0.45);
+		const earlier = hasId ? ledger.sendsOf("game") : [];
+		const repeated = !earlier.isEmpty() && random.chance(0.45) ? pick(random, earlier) : undefined;
+		if (repeated !== undefined && !ledger.mayResend(repeated)) return;
+		if (repeated !== undefined) this.note(at, `${repeated.id} is sent again`);
+		const action = repeated ?? this.record(at, "send", [user], []);
+		if (hasId) action.sender = "game";
+		at.server.spawn(() => ledger.ended(action, at.api.send(action.users[0], action.id, hasId)));
 	}
 
 	private record(
@@ -130,7 +145,7 @@ export class Players {
 		visits: ReadonlyArray<Visit>,
 	): Action {
 		const epochs = visits.map(({ epoch }) => epoch);
-		const action = this.ledger.begin(kind, at.deployment.kind === "driver", users, epochs);
+		const action = this.ledger.begin(kind, users, epochs);
 		this.note(at, `${action.id} ${kind === "send" ? "to" : "of"} user ${users.join(" and ")} begins`);
 		return action;
 	}
@@ -147,7 +162,8 @@ export class Players {
 	}
 
 	private buy(user: number, visit: Visit): void {
-		const receipt = { action: this.record(visit.at, "buy", [user], [visit]), hasMetDriver: false };
+		const action = this.record(visit.at, "buy", [user], [visit]);
+		const receipt = { action, hasMetDriver: visit.at.deployment.kind === "driver" };
 		this.receipts.push(receipt);
 		visit.at.server.spawn(() => this.process(receipt, visit));
 	}
@@ -155,14 +171,10 @@ export class Players {
 	/** Passes a receipt to the game. Yields. */
 	private process(receipt: Receipt, { at, session, epoch }: Visit): void {
 		const { action } = receipt;
-		const { kind, isLastRelease } = at.deployment;
-		if (kind !== "driver" && receipt.hasMetDriver) return;
-		if (kind === "driver" && !action.isOnDriver) {
-			this.findings.count("a receipt that moves on to a driver");
-			// That grant takes its purchase id for an earlier try of its own write, and so leaves applied messages waiting.
-			const affected = isLastRelease ? [action, ...this.ledger.waitingFor(action.users[0])] : [];
-			for (const each of affected) each.mayRepeat ??= EXEMPTIONS.oldReceipt;
-		}
+		const { kind } = at.deployment;
+		if (kind !== "driver" && receipt.hasMetDriver)
+			return this.ledger.verdicts.exempt(action.id, EXEMPTIONS.driverReceipt);
+		if (kind === "driver" && !receipt.hasMetDriver) this.findings.count("a receipt that moves on to a driver");
 		receipt.hasMetDriver = kind === "driver";
 		if (!session!.buy(action.id)) return;
 		if (epoch === action.epochs[0]) this.ledger.ended(action, "confirmed");

@@ -1,14 +1,10 @@
 import type * as Baton from "../../../src";
 import { Platform } from "../../../src/platform/platform";
 import { STORE } from "../fleet/games";
-import { Api, depositOn, keyOf, LifeData, mark, newData, Outcome, Session } from "./api";
+import { Api, depositOn, Gift, keyOf, LifeData, mark, newData, Outcome, Session } from "./api";
+import { Deployment } from "./deployments";
 
 const POLL_SECONDS = 0.5;
-
-/** A handler's message. Its `Type` is an action's id. */
-interface Gift {
-	readonly Type: string;
-}
 
 type OpenProfile = Baton.StoreProfile<LifeData> | Baton.ServiceProfile<LifeData>;
 type Store = Baton.StoreOfProfiles<LifeData> | Baton.ServiceStore<LifeData>;
@@ -54,12 +50,12 @@ function sessionOf(platform: Platform, profile: OpenProfile, ids: PurchaseIds, l
 	};
 }
 
-function storeCalls(module: Baton.ProfileStoreModule, platform: Platform): Calls {
+function storeCalls(module: Baton.ProfileStoreModule, platform: Platform, steals: boolean): Calls {
 	const store = module.New(STORE, newData(0));
 	return {
 		store,
 		load: (key, isWanted) => {
-			const profile = store.StartSessionAsync(key, { Cancel: () => !isWanted() }) as
+			const profile = store.StartSessionAsync(key, { Steal: steals, Cancel: () => !isWanted() }) as
 				Baton.StoreProfile<LifeData> | undefined;
 			if (profile === undefined) return undefined;
 			profile.MessageHandler<Gift>(({ Type }, processed) => {
@@ -97,13 +93,13 @@ function takeUpdates(profile: Baton.ServiceProfile<LifeData>): void {
 	updates.ListenToNewLockedUpdate(take);
 }
 
-function serviceCalls(module: Baton.ProfileServiceModule, platform: Platform): Calls {
+function serviceCalls(module: Baton.ProfileServiceModule, platform: Platform, steals: boolean): Calls {
 	const store = module.GetProfileStore(STORE, newData(0));
 	const idsIn = (tags: Map<string, unknown>) => tags.get("ProfilePurchaseIds") as Array<string> | undefined;
 	return {
 		store,
 		load: (key) => {
-			const profile = store.LoadProfileAsync(key, "ForceLoad");
+			const profile = store.LoadProfileAsync(key, steals ? "Steal" : "ForceLoad");
 			if (profile === undefined) return undefined;
 			takeUpdates(profile);
 			const { MetaData } = profile;
@@ -149,10 +145,12 @@ function commitsOf(baton: typeof Baton, platform: Platform, { store, post }: Cal
  * The game on ProfileStore's or ProfileService's API. `baton` is the package whose drop-in `module` is, or undefined for
  * an original. Call it on the server.
  */
-export function profileApi(module: unknown, isService: boolean, platform: Platform, baton?: typeof Baton): Api {
-	const calls = isService
-		? serviceCalls(module as Baton.ProfileServiceModule, platform)
-		: storeCalls(module as Baton.ProfileStoreModule, platform);
+export function profileApi(module: unknown, deployment: Deployment, platform: Platform, baton?: typeof Baton): Api {
+	const { library, steals = false } = deployment;
+	const calls =
+		library === "ProfileService"
+			? serviceCalls(module as Baton.ProfileServiceModule, platform, steals)
+			: storeCalls(module as Baton.ProfileStoreModule, platform, steals);
 	const viewOf = (key: string, versionsBack?: number): OpenProfile | undefined => {
 		if (versionsBack === undefined) return calls.view(key);
 		const query = calls.versions(key);
@@ -160,8 +158,18 @@ export function profileApi(module: unknown, isService: boolean, platform: Platfo
 		for (const _ of $range(1, versionsBack)) view = query.NextAsync() ?? view;
 		return view;
 	};
+	const open: Api["open"] = (player, isWanted) => {
+		const load = () => calls.load(keyOf(player.UserId), isWanted);
+		if (baton !== undefined) return load();
+		// The original ProfileStore throws if a player rejoins before their earlier load has returned.
+		const [isOk, result] = pcall(load);
+		if (isOk) return result;
+		return tostring(result).find("is already loaded in this session", 1, true)[0] !== undefined
+			? undefined
+			: error(result, 0);
+	};
 	return {
-		open: (player, isWanted) => calls.load(keyOf(player.UserId), isWanted),
+		open,
 		send: (user, id) => (calls.post(keyOf(user), { Type: id }) ? "confirmed" : "unknown"),
 		erase: (user) => calls.remove(keyOf(user)),
 		overwrite: (user, id, versionsBack) => {

@@ -1,48 +1,67 @@
-import { Action, excuseOf, EXEMPTIONS } from "./actions";
-import { Deployment } from "./deployments";
-import { StoredState } from "./storedState";
+import { Action } from "./actions";
+import { Exemption, EXEMPTIONS } from "./exemptions";
+import { hasMessage, StoredState } from "./storedState";
+import { tagsOnlyIn, Write, WriteKind } from "./write";
 
-/** A restore or an overwrite, as the store has seen it. */
-export interface Replacement {
-	readonly before: StoredState;
-	readonly after: StoredState;
-	readonly isRestore: boolean;
-	/** Undefined for the admin CLI. */
-	readonly by?: Deployment;
-}
-
-/** What earlier replacements have done to a user's record. */
+/** What has happened to a user's record before a restore or an overwrite. */
 export interface Past {
 	/** The messages that were rolled back. A version from after that counts as having applied them. */
-	readonly rolledBack: Set<string>;
+	readonly rolledBack: ReadonlySet<string>;
 	/** True once an erasure or the original's `OverwriteAsync` has made the ids of global updates restart. */
-	hasReusedIds: boolean;
+	readonly hasReusedIds: boolean;
+	/** The tags that the lock's holder has logged or committed, and that the record's data may still lack. */
+	readonly ofHolder: ReadonlySet<string>;
 }
 
-function replacesUpdates({ isRestore, by }: Replacement, { isOnDriver }: Action): boolean {
-	return !isRestore && by?.library === "ProfileService" && !isOnDriver;
+function isOverwrite(kind: WriteKind): boolean {
+	return kind === "overwrite" || kind === "rollback";
 }
 
-/**
- * Judges a message that was waiting before a replacement. Returns `kept` if it still waits or is in the data, and
- * otherwise `rolled back`, `dropped` or an exemption.
- */
-export function fateOf(message: Action, replacement: Replacement, { rolledBack, hasReusedIds }: Past): string {
-	const { before, after, isRestore, by } = replacement;
-	if (after.waiting.includes(message.id) || after.tags.has(message.id)) return "kept";
-	// A restore first applies the lock holder's log, and then rolls back the messages that the log has applied.
-	if (rolledBack.has(message.id) || (isRestore && before.isLocked)) return "rolled back";
-	const isExempt = replacesUpdates(replacement, message) && (by!.kind === "original" || hasReusedIds);
-	return isExempt ? EXEMPTIONS.replacedUpdate : "dropped";
+function replacesUpdates({ by }: Write, kind: WriteKind): boolean {
+	return isOverwrite(kind) && by?.library === "ProfileService";
 }
 
-/** Returns the exemption under which a replacement may cause `action` to be applied twice, if there is one. */
-export function whyRepeated(action: Action, replacement: Replacement): string | undefined {
-	const { id, kind, isOnDriver } = action;
-	const { before, after, isRestore, by } = replacement;
-	const [waited, waits, times] = [before.waiting.includes(id), after.waiting.includes(id), after.tags.get(id) ?? 0];
-	if (replacesUpdates(replacement, action) && waits && !waited) return EXEMPTIONS.returnedUpdate;
-	const isLeftWaiting = isOnDriver && waited && times > (waits ? 0 : 1);
-	const isRestoredPurchase = kind === "buy" && isRestore && times > 0 && !before.tags.has(id);
-	return by !== undefined && (isLeftWaiting || isRestoredPurchase) ? excuseOf(by) : undefined;
+/** Returns true if the last release's `Steal` has found the record free, and has changed its data anyway. */
+export function isOutdatedSteal({ before, after, by }: Write): boolean {
+	const isFree = before.lock === undefined && before.commit === undefined && after.lock === undefined;
+	const isChanged = !tagsOnlyIn(before, after).isEmpty() || !tagsOnlyIn(after, before).isEmpty();
+	return by?.isLastRelease === true && by.steals === true && isFree && isChanged;
+}
+
+/** Returns the exemption under which a restore or an overwrite may drop a waiting message, if there is one. */
+export function whyDropped(id: string, write: Write, kind: WriteKind, past: Past): Exemption | undefined {
+	const { before, by } = write;
+	const isUpdate = before.updates.includes(id);
+	// A restore first finishes the holder's commit and applies its log, and then rolls back what they have applied.
+	if (kind === "restore" && past.ofHolder.has(id)) return EXEMPTIONS.appliedByHolder;
+	if (kind === "restore" && isUpdate && by?.imports === true && !before.hasMeta) return EXEMPTIONS.importedUpdate;
+	if (isUpdate && replacesUpdates(write, kind) && (by!.kind === "original" || past.hasReusedIds))
+		return EXEMPTIONS.replacedUpdate;
+	// A view of the newest data shows that the message waits.
+	return !isUpdate && kind !== "overwrite" && past.rolledBack.has(id) ? EXEMPTIONS.rolledBack : undefined;
+}
+
+/** Returns the exemption under which a write may cause a message to be applied twice, if there is one. */
+export function whyRepeated(
+	{ id, sender, isRedirected }: Action,
+	write: Write,
+	kind: WriteKind,
+): Exemption | undefined {
+	const { before, after, by } = write;
+	if (isRedirected === true && kind !== "ordinary" && after.updates.includes(id) && after.tags.has(id))
+		return EXEMPTIONS.redirected;
+	if (by === undefined) return undefined;
+	const isOriginal = by.kind === "original";
+	if (replacesUpdates(write, kind) && after.updates.includes(id) && !before.updates.includes(id))
+		return EXEMPTIONS.returnedUpdate;
+	if (after.inbox.includes(id) && after.tags.has(id) && !before.tags.has(id)) {
+		if (isOriginal && isOverwrite(kind)) return EXEMPTIONS.originalOverwrite;
+		if (by.isLastRelease && by.steals === true && kind === "ordinary") return EXEMPTIONS.oldSteal;
+	}
+	const lacksId = (state: StoredState): boolean => hasMessage(state, id) && !state.sendIds.has(id);
+	if (sender === undefined || !lacksId(after) || lacksId(before)) return undefined;
+	if (isOriginal) return EXEMPTIONS.originalIds;
+	const isFirstLoad = by.kind === "driver" && before.data === undefined && !before.hasMeta;
+	const isAfterErasure = kind !== "ordinary" && !before.sendIds.has(id);
+	return by.isLastRelease && (isFirstLoad || isAfterErasure) ? EXEMPTIONS.oldIds : undefined;
 }

@@ -1,36 +1,92 @@
+import { CLOSED, SessionTag } from "../../../src/shareWith/format";
 import { RawRecord } from "../../../src/shareWith/rawRecord";
-import { GIFT, LifeData } from "./api";
+import { GIFT, giftId, LifeData } from "./api";
 
-/** What the checks need of one stored version of a player's record. */
+export type Tags = ReadonlyMap<string, number>;
+
+/** What the checks need of one stored version of a player's record. Messages are named by their actions' ids. */
 export interface StoredState {
 	/** Undefined if the key is empty, or has only messages. */
 	readonly data?: LifeData;
-	readonly tags: ReadonlyMap<string, number>;
-	/** The ids of the actions whose messages wait for a driver or a handler, and need no commit any more. */
+	readonly tags: Tags;
+	/** The messages that wait for a driver, and need no commit any more. */
+	readonly inbox: ReadonlyArray<string>;
+	/** The messages that wait for a handler, and those of them that ProfileService's API has locked. */
+	readonly updates: ReadonlyArray<string>;
+	readonly lockedUpdates: ReadonlyArray<string>;
+	/** Both `inbox` and `updates`. */
 	readonly waiting: ReadonlyArray<string>;
+	/** The driver's messages that wait for a transaction, each with its marker's key. */
+	readonly bound: ReadonlyMap<string, string>;
+	/** The messages of a `TradeAsync` that have not reached `updates` yet. */
+	readonly boundUpdates: ReadonlyArray<string>;
+	/** The ids that senders have chosen, and that the record remembers. */
+	readonly sendIds: ReadonlySet<string>;
+	/** The marker's key or the journal's token of an unfinished commit. */
+	readonly commit?: string;
+	/** The tags that a transaction has prepared. Those of a trade are in its journal. */
+	readonly prepared?: Tags;
 	/** The id of the newest global update. */
 	readonly lastUpdate: number;
 	/** The id of the last restore. */
 	readonly restoreId?: string;
-	/** True if one of Baton's servers has the lock, so that its log may have applied waiting messages. */
-	readonly isLocked: boolean;
+	/** The lock, if one of Baton's servers holds it. */
+	readonly lock?: RawRecord["Lock"];
+	/** False if Baton has never written a driver's fields, so that a driver with `importLegacy` would import it. */
+	readonly hasMeta: boolean;
 }
 
-export function stateOf(
-	record: (RawRecord & { readonly CKRestoreIds?: ReadonlyArray<string> }) | undefined,
-): StoredState {
-	const { Data, Lock, Meta, GlobalUpdates, CKRestoreIds } = record ?? {};
-	const data = (Data as Partial<LifeData> | undefined)?.tags !== undefined ? (Data as LifeData) : undefined;
-	const forDriver = (Meta?.Inbox ?? []).mapFiltered(({ Name, Value, Tx }) =>
-		Name === GIFT && Tx === undefined ? (Value as string) : undefined,
-	);
-	const forHandler = (GlobalUpdates?.[1] ?? []).map((update) => (update[update.size() - 1] as { Type: string }).Type);
+export function tagsOf(data: unknown): Tags | undefined {
+	return (data as Partial<LifeData> | undefined)?.tags;
+}
+
+function idOfUpdate(update: ReadonlyArray<defined>): string {
+	return giftId(update[update.size() - 1]);
+}
+
+/** Returns true if the original libraries may load the record. Only their overwrite opens one that has a commit. */
+function isOpen({ MetaData }: RawRecord): boolean {
+	return MetaData !== undefined && MetaData.ActiveSession !== CLOSED;
+}
+
+/** An original library leaves `Lock` in the record when it takes or ends the session. */
+function lockOf(record: RawRecord): RawRecord["Lock"] {
+	const { Lock, MetaData } = record;
+	return !isOpen(record) || (MetaData!.ActiveSession as SessionTag | undefined)?.[2] === Lock?.Token
+		? Lock
+		: undefined;
+}
+
+export function stateOf(record: RawRecord & { readonly CKRestoreIds?: ReadonlyArray<string> } = {}): StoredState {
+	const { Data, Pending, Meta, GlobalUpdates, CKBound = [], CKSent = [], CKRestoreIds } = record;
+	const gifts = (Meta?.Inbox ?? []).filter(({ Name }) => Name === GIFT);
+	const inbox = gifts.filter(({ Tx }) => Tx === undefined).map(({ Value }) => giftId(Value));
+	const bound = gifts.filter(({ Tx }) => Tx !== undefined).map(({ Value, Tx }) => [giftId(Value), Tx!] as const);
+	const forHandler = GlobalUpdates?.[1] ?? [];
+	const updates = forHandler.map(idOfUpdate);
+	const boundUpdates = new Array<string>();
+	for (const { Updates } of CKBound) for (const update of Updates) boundUpdates.push(idOfUpdate(update));
+	const ids = [...gifts.map(({ Id }) => Id), ...(Meta?.MessageIds ?? []), ...CKSent.map(([id]) => id)];
 	return {
-		data,
-		tags: data?.tags ?? new Map(),
-		waiting: [...forDriver, ...forHandler],
+		data: tagsOf(Data) !== undefined ? (Data as LifeData) : undefined,
+		tags: tagsOf(Data) ?? new Map(),
+		inbox,
+		updates,
+		lockedUpdates: forHandler.filter((update) => update[2] === true).map(idOfUpdate),
+		waiting: [...inbox, ...updates],
+		bound: new Map(bound),
+		boundUpdates,
+		sendIds: new Set(ids.mapFiltered((id) => id.match("^%d+=(.*)$")[0] as string | undefined)),
+		commit: isOpen(record) ? undefined : (Pending?.Id ?? Meta?.PendingTransaction?.Token),
+		prepared: tagsOf(Pending?.Data),
 		lastUpdate: GlobalUpdates?.[0] ?? 0,
 		restoreId: Meta?.RestoreIds?.[0] ?? CKRestoreIds?.[0],
-		isLocked: Lock !== undefined,
+		lock: lockOf(record),
+		hasMeta: Meta !== undefined,
 	};
+}
+
+/** Returns true if a message is in a version's data, or waits in it. */
+export function hasMessage({ tags, waiting, bound }: StoredState, id: string): boolean {
+	return tags.has(id) || waiting.includes(id) || bound.has(id);
 }

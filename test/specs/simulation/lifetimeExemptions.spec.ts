@@ -1,0 +1,51 @@
+import { StoredMeta } from "../../../src/record/types";
+import { Action } from "../../simulation/lifetimes/actions";
+import { GIFT, mark, newData } from "../../simulation/lifetimes/api";
+import { Deployment } from "../../simulation/lifetimes/deployments";
+import { EXEMPTIONS } from "../../simulation/lifetimes/exemptions";
+import { whyDropped, whyRepeated } from "../../simulation/lifetimes/replacements";
+import { stateOf, StoredState } from "../../simulation/lifetimes/storedState";
+import { same } from "../assertions";
+
+const ID = "send1";
+const SEND: Action = { id: ID, kind: "send", users: [1], epochs: [0], outcome: "confirmed" };
+const LOCK = { JobId: "holder", Token: "token", Turn: 1, Seq: 0, Time: 0 };
+
+/** Returns a version in which the message may be applied, may wait, or both. */
+function versionWith(has: { readonly tag?: true; readonly message?: true; readonly lock?: true }): StoredState {
+	const Data = newData(0);
+	if (has.tag === true) mark(Data, ID);
+	const Inbox = has.message === true ? [{ Id: "1~made", Name: GIFT, Value: ID }] : undefined;
+	const Meta: StoredMeta = { Turn: 1, Migrations: [], Inbox };
+	return stateOf({ Data, Meta, Lock: has.lock === true ? LOCK : undefined });
+}
+
+export = () => {
+	const before = versionWith({ message: true, lock: true });
+
+	it("a restore of a locked record may drop only a message that the lock's holder has applied", () => {
+		const write = { user: 1, before, after: versionWith({}), writer: "S2" };
+		const whyIfApplied = (id: string) =>
+			whyDropped(ID, write, "restore", { rolledBack: new Set(), hasReusedIds: false, ofHolder: new Set([id]) });
+		same(whyIfApplied(ID), EXEMPTIONS.appliedByHolder, "this message");
+		same(whyIfApplied("send2"), undefined, "another message");
+	});
+
+	it("only the last release's Steal may leave a message waiting that its data includes", () => {
+		const after = versionWith({ tag: true, message: true });
+		const whyOn = (isLastRelease: boolean, steals: boolean) => {
+			const by: Deployment = {
+				kind: "dropIn",
+				library: "ProfileStore",
+				isLastRelease,
+				steals,
+				version: 0,
+				options: {},
+			};
+			return whyRepeated(SEND, { user: 1, before, after, writer: "S2", by }, "ordinary");
+		};
+		same(whyOn(true, true), EXEMPTIONS.oldSteal, "the last release's Steal");
+		same(whyOn(true, false), undefined, "its other writes");
+		same(whyOn(false, true), undefined, "today's Steal");
+	});
+};
