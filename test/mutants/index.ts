@@ -3,6 +3,7 @@ import { dropIn } from "./dropIn";
 import { edits } from "./edits";
 import { escrow } from "./escrow";
 import { leaving } from "./leaving";
+import { lifetimeData } from "./lifetimeData";
 import { lifetimes } from "./lifetimes";
 import { underLoad } from "./load";
 import { locks } from "./locks";
@@ -42,6 +43,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...dropIn,
 	...escrow,
 	...lifetimes,
+	...lifetimeData,
 ];
 
 /** Breaks a place by the mutant of this name, before any other module of it is loaded. */

@@ -90,6 +90,7 @@ export const shareWith: ReadonlyArray<RuleMutant> = [
 		name: "a gift that was moved to the inbox also stays in GlobalUpdates",
 		rules: ["S36"],
 		scriptedOnly: "it needs a message with receiveShared",
+		isForLifetimes: true,
 		breaks: writesShared((wanted, before) => {
 			const hasMoved = wanted.Meta.Inbox?.some(({ Id }) => Id.find("~update", 1, true)[0] !== undefined) === true;
 			return hasMoved ? { ...wanted, GlobalUpdates: before?.GlobalUpdates } : wanted;
