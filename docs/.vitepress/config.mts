@@ -58,6 +58,7 @@ const MANUAL = [
 		collapsed: true,
 		items: [
 			{ text: "From ProfileStore", link: "/from-profilestore" },
+			{ text: "From the drop-in to a driver", link: "/from-the-drop-in" },
 			{ text: "Wrappers and type names", link: "/wrappers" },
 			{ text: "Importing", link: "/importing" },
 			{ text: "Reflex, Charm and Promises", link: "/state-stores" },
@@ -73,6 +74,7 @@ const MANUAL = [
 			{ text: "Support and GDPR", link: "/support" },
 			{ text: "Admin CLI", link: "/admin-cli" },
 			{ text: "Bulk changes", link: "/bulk-changes" },
+			{ text: "Incidents", link: "/incidents" },
 			{ text: "Backends", link: "/backends" },
 			{ text: "The record server", link: "/record-server" },
 		],

@@ -20,7 +20,6 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
 	cost: "benchmarks",
 	data: "migrations",
 	guarantees: "quotas",
-	incidents: "bulk-changes",
 	"moving-over": "from-profilestore",
 	outside: "admin-cli",
 	reach: "messages",
@@ -36,6 +35,8 @@ export const MOVED_PAGES: Readonly<Record<string, string>> = {
 const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"backends#http": "internals/stored-formats#the-http-contract",
 	"backends#studio": "ship#studio",
+	"bulk-changes#clean-up-after-an-exploit": "incidents#clean-up-after-an-exploit",
+	"bulk-changes#while-you-import-from-profilestore": "importing#pay-players-during-the-import",
 	"chaos#other-fields-of-the-module": "reference/chaos#chaos-module",
 	"chaos#the-tally": "chaos#the-summary",
 	"chaos#what-it-finds": "internals/benchmarks#what-chaos-finds",
@@ -64,6 +65,11 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"edits-in-depth#older-modes": "upgrading#older-modes",
 	"edits-in-depth#without-strict": "upgrading#without-strict",
 	"escrow#which-one-to-use": "which-one-to-use",
+	"from-profilestore#moving-on-to-baton-s-own-api": "from-the-drop-in",
+	"from-profilestore#replace-the-drop-in": "from-the-drop-in#replace-the-drop-in",
+	"from-profilestore#waiting-gifts": "from-the-drop-in#waiting-gifts",
+	"from-profilestore#your-own-migrations": "from-the-drop-in#your-own-migrations",
+	"getting-started#4-handle-a-remote-and-wait-for-the-profile": "getting-started#4-wait-until-the-data-has-loaded",
 	"getting-started#keep-server-code-from-clients": "ship#keep-server-code-from-clients",
 	"editing#attempt-to-modify-a-readonly-table": "troubleshooting#attempt-to-modify-a-readonly-table",
 	"editing#how-to-refuse": "edits-in-depth#how-to-cancel",
@@ -72,6 +78,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"editing#trades-transactions-messages-and-receipts": "edits-in-depth#trades-transactions-messages-and-receipts",
 	"editing#types": "edits-in-depth#types",
 	"editing#without-a-draft": "edits-in-depth#what-is-copied",
+	"getting-started#more-than-one-script": "getting-started#get-player-data-from-another-script",
 	"guarantees#beside-profilestore": "from-profilestore#alongside-old-servers",
 	"guarantees#crashes": "exceptions",
 	"guarantees#does-your-game-fit": "ship#does-your-game-fit",
@@ -87,14 +94,24 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"headless-tests#run-your-first-test": "testing",
 	"how-it-works#why-a-crash-cannot-dupe-items": "how-it-works#how-the-log-prevents-dupes",
 	"incidents#after-a-break": "bulk-changes#resume-a-run",
+	"incidents#cancel-out-a-message": "bulk-changes#cancel-out-a-message",
+	"incidents#compensate": "bulk-changes#compensate",
+	"incidents#how-long-it-takes": "bulk-changes#how-long-it-takes",
+	"incidents#restore-and-undo": "bulk-changes#restore-and-undo",
+	"incidents#restores-and-escrows": "bulk-changes#restores-and-escrows",
+	"incidents#resume-a-run": "bulk-changes#resume-a-run",
+	"incidents#the-audit-log": "bulk-changes#the-audit-log",
+	"incidents#the-file": "bulk-changes#the-file",
 	"internals/cloud#add-an-excuse": "internals/search#exemptions",
 	"internals/cloud#the-judge-of-edits": "internals/search#what-is-checked",
 	"internals/cloud#the-story": "internals/testing#the-scenarios",
 	"internals/cloud#what-tests-each-guarantee": "internals/protocol#testing-the-rules",
 	"internals/crashes#without-tails": "quotas#quotas",
+	"internals/edits#when-fill-and-migrations-run": "reference/options#fill",
 	"internals/lock-handoff#giving-a-lock-up-through-memorystore": "internals/lock-handoff#logged-releases",
 	"internals/names#values-of-roblox": "internals/stored-formats#roblox-values",
 	"internals/recovery#wills": "internals/commit-protocols#redo-records",
+	"internals/shared-records#limits-of-tradeasync": "reference/switching#drop-in-additions",
 	"internals/tools#globals-of-a-server": "testing#simulate-play-and-failures",
 	"leaderboards#a-new-list-each-week": "leaderboards#weekly-leaderboards",
 	"live-check#two-real-servers": "internals/live-check#two-servers-with-players",
@@ -106,6 +123,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"moving-over#from-datastore2": "importing#from-datastore2",
 	"moving-over#rules-for-all": "importing#rules-for-all-conversions",
 	"moving-over#rules-for-all-conversions": "importing#rules-for-all-conversions",
+	"moving-over#your-own-migrations": "from-the-drop-in#your-own-migrations",
 	"outages#exceptions": "exceptions",
 	"reach#refused-messages": "messages#rejected-messages",
 	"receipts#a-product-for-a-guild": "recipes#a-product-for-a-guild",
@@ -117,7 +135,9 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"reference#other-objects": "reference",
 	"sessions#the-lock": "internals/protocol#writes-of-one-session",
 	"ship#what-your-players-get": "ship#guarantees",
+	"support#after-a-migration-that-has-destroyed-data": "incidents#after-a-migration-that-has-destroyed-data",
 	"support#erase": "support#gdpr-erasure",
+	"support#reset-data": "support#reset-or-delete-player-data",
 	"support#roll-back": "support#rollback",
 	"support#take-back-a-version-with-a-migration": "migrations#revert-an-update",
 	"testing#globals-of-a-server": "testing#simulate-play-and-failures",
@@ -156,7 +176,7 @@ const MOVED_SECTIONS: Readonly<Record<string, string>> = {
 	"upgrading#the-kit": "internals/older-releases#the-kit",
 	"upgrading#the-option-api": "internals/older-releases#the-api-option",
 	"values#check-the-data": "values#validate-the-data",
-	"values#when-fill-and-migrations-run": "internals/edits#when-fill-and-migrations-run",
+	"values#when-fill-and-migrations-run": "reference/options#fill",
 	...Object.fromEntries(Object.entries(MOVED_ENTRIES).map(([from, to]) => [`reference#${from}`, `reference/${to}`])),
 };
 
@@ -165,13 +185,18 @@ export function addressNow(address: string): string {
 	return MOVED_SECTIONS[address] ?? address.replace(/^[^#]*/, (page) => MOVED_PAGES[page] ?? page);
 }
 
+/** The site puts an underscore before an anchor that begins with a digit. */
+function onSite(address: string): string {
+	return address.replace(/#(?=\d)/, "#_");
+}
+
 /** The link to an address from a page at the site's root. */
 export function linkTo(address: string): string {
-	return `./${address.replace(/#|$/, ".html$&")}`;
+	return `./${onSite(address).replace(/#|$/, ".html$&")}`;
 }
 
 /** The links of a page's moved sections, by their former hash. */
 export function movedSectionsOf(page: string): Record<string, string> {
 	const moved = Object.entries(MOVED_SECTIONS).filter(([from]) => from.startsWith(`${page}#`));
-	return Object.fromEntries(moved.map(([from, to]) => [from.slice(page.length), linkTo(to)]));
+	return Object.fromEntries(moved.map(([from, to]) => [onSite(from.slice(page.length)), linkTo(to)]));
 }

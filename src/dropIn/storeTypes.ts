@@ -131,6 +131,16 @@ export interface StoreOfProfiles<T extends object, Metadata = object> {
 	 * condition itself. If it throws or returns false, the tables are rolled back. Yields until the trade is stored, even
 	 * through an outage. Rethrows an error of `change`. Returns true on success, and otherwise false and a
 	 * {@link TradeProblem}. After `"unfinished"` the tables stay changed, and the sessions have ended.
+	 *
+	 * A 400 KB profile has the write quota to trade twice a minute, and a 1 MB profile once. Each call scans all
+	 * profiles, even if it cancels, and so does a driver's trade or transaction. If a profile's calls keep being
+	 * cancelled or rejected, its next one waits, so that they use about a tenth of the server's time. Further calls
+	 * return `"busy"` meanwhile. The first three never wait, and players who keep cancelling do not delay a partner's
+	 * trades with others.
+	 *
+	 * If `change` sends a message to a record that is full or failing, the message waits with the first listed profile.
+	 * With three waiting, that profile's next such trade returns `"too_large"`. ProfileStore's API keeps only a
+	 * recipient's newest 1,000 messages (`MAX_MESSAGE_QUEUE`), so older gifts are lost.
 	 */
 	TradeAsync(
 		profiles: ReadonlyArray<Trader>,

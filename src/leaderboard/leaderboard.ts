@@ -47,6 +47,9 @@ export interface Leaderboard {
  *
  * A weekly leaderboard lists the players who played this week, with their current score. To rank only this week's
  * earnings, count them in a separate field.
+ *
+ * Scores can reach ±1e308. They are exact up to ±2^53, with 13 digits of precision beyond that. Weekly scores are exact
+ * from -2^37 to 2^40 - 1, with 9 digits beyond.
  */
 export function leaderboard<T extends object>(
 	driver: DataDriver<T>,

@@ -52,6 +52,14 @@ type OnStored = (player: Player, receipt: ReceiptInfo) => void;
  * crashes. The new data and the purchase id are saved in one write. The callback returns `PurchaseGranted` after that
  * write, or else `NotProcessedYet`, so that Roblox tries again later.
  *
+ * The callback waits while the profile is loading or trading. It also waits for write quota and for other profiles that
+ * the product's function edits, and then reruns the function.
+ *
+ * It returns `NotProcessedYet` if the player left before the function could run, or another server took the session
+ * lock. It does the same if the function is missing, declines, yields, or produces data that cannot be saved. It also
+ * does once the DataStore has not responded for about a minute, unless the profile has been edited since. Baton then
+ * keeps retrying while the player plays.
+ *
  * Set `ProcessReceipt` on every server at startup, after `driver.attach`. A game has only one such callback, so
  * `handlers` must cover every product.
  *

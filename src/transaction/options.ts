@@ -22,6 +22,14 @@ export interface TransactionOptions {
 	/**
 	 * Allows the function to run again if another transaction makes their shared commit fail. Set it only if the
 	 * function has no side effects. Default: false, so the call fails with `aborted`.
+	 *
+	 * A server's transactions with the same lockless profiles and options share one commit. Each sees the previous
+	 * one's changes and has its own result, so cancelling or throwing does not affect the others. A function that edits
+	 * an earlier member's profile throws.
+	 *
+	 * If one member's profile cannot be written, the whole commit fails. That member returns `aborted` with its own
+	 * cause. Without `rerun`, the others return `aborted` with the cause `busy`, even if they cancelled, because they
+	 * saw changes that were never saved.
 	 */
 	readonly rerun?: boolean;
 	/**

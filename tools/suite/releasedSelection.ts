@@ -24,7 +24,7 @@ const PRODUCT_TESTS = [
 
 /** The games and data that tests read instead of importing them, each with those tests. */
 export const FIXTURES: Readonly<Record<string, ReadonlyArray<string>>> = {
-	"docs/bulk-changes.md": [`${INTEGRATION}/admin/cleanUp.long.test.ts`],
+	"docs/incidents.md": [`${INTEGRATION}/admin/cleanUp.long.test.ts`, OPERATIONS],
 	"docs/record-server.md": [OPERATIONS],
 	example: [EXAMPLE, IMPATIENT],
 	"example/luau": [LUAU_GAMES],

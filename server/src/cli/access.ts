@@ -36,6 +36,9 @@ export const USAGE = `${SUMMARIES.join("\n")}
 Set ROBLOX_OPEN_CLOUD_API_KEY and ROBLOX_UNIVERSE_ID in the environment or in a .env file. If the game uses Baton's record
 server, also set BATON_SERVER to its URL, such as https://data.example.com/records, and BATON_TOKEN.
 
+A send without --to handler locks a user who has never played out of ProfileStore. Run reopen with --to handler to let
+them in, and to pass the message to your handler.
+
 In a CSV file, titles, empty rows and padding are skipped. A single column of ids needs no heading, and a lone word above it
 is read as one. The command stops before writing, and names the row, if:
   - two columns could name the players, or the first row could be either a player or a heading;

@@ -87,7 +87,7 @@ export const COMMANDS: ReadonlyArray<Command> = [
 	{
 		name: "reopen",
 		parameters: [WHO],
-		summary: "lets ProfileStore load a record blocked by a trade, or with --to handler by a message",
+		summary: "lets ProfileStore load a record that an interrupted trade has blocked",
 		flags: ["to"],
 		action: reopening,
 	},

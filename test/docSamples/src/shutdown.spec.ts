@@ -18,7 +18,7 @@ function start(cloud: Cloud, language: string) {
 }
 
 export = () => {
-	it("a loop of plain sends reaches about 25 players at shutdown, as docs/sessions.md says", () => {
+	it("a loop of plain sends reaches about 25 players at shutdown, as docs/recipes.md says", () => {
 		const cloud = new Cloud();
 		cloud.expectWarning("send_after_close");
 		const { server, refund } = start(cloud, "ts");

@@ -31,6 +31,10 @@ const FIRST_RESULTS = {
 	"how do I reset a player's data": "support",
 	"how to save vector3": "values",
 	"how often does it autosave": "sessions",
+	"force save": "editing",
+	"listen for changes": "editing",
+	"wait for data to load": "getting-started",
+	"get player data from another script": "getting-started",
 };
 
 /** The entry that the search must list first for each name. */
@@ -55,6 +59,9 @@ const REDIRECTS = {
 	"guarantees.html#outages": "outages.html",
 	"internals/recovery.html#wills": "internals/commit-protocols.html#redo-records",
 	"reference.html#profile-edit-change-path": "reference/profile.html#profile-edit",
+	"incidents.html#compensate": "bulk-changes.html#compensate",
+	"getting-started.html#_4-handle-a-remote-and-wait-for-the-profile":
+		"getting-started.html#_4-wait-until-the-data-has-loaded",
 	"reference.html#id-1": "reference/messages.html#id",
 };
 

@@ -26,6 +26,12 @@ async function serve(t: TestContext, database: string, options: Partial<Options>
 	return (method, path, ...rest) => send(method, rootOf(server) + path, ...rest);
 }
 
+/** Returns the shell blocks of a page of the manual, from `heading` to the page's end. */
+function commandsBelow(page: string, heading: string): Array<string> {
+	const text = readFileSync(fromRoot("docs", page), "utf8").split(heading)[1]!;
+	return [...text.matchAll(/```sh\n([^`]*)```/g)].map((match) => match[1]!);
+}
+
 for (const kind of databases) {
 	// Later releases have the schema of 47c3ce2.
 	for (const release of ["70559e7", "47c3ce2"]) {
@@ -125,8 +131,8 @@ for (const kind of databases) {
 			const { etag } = await ask("PUT", "/records/s/g/gone", AS_NEW, '{"value":2}');
 			await ask("DELETE", "/records/s/g/gone", { "if-match": etag });
 
-			const section = readFileSync(fromRoot("docs", "record-server.md"), "utf8").split("## Back up")[1]!;
-			const [backups, ...restores] = [...section.matchAll(/```sh\n([^`]*)```/g)].map((match) => match[1]!);
+			const [backups] = commandsBelow("record-server.md", "## Back up");
+			const restores = commandsBelow("incidents.md", "## Restore a backup");
 			const index = kind === "sqlite" ? 0 : 1;
 			const backUp = backups!.split("\n")[index]!;
 			const command = `"${process.execPath}" --import "${import.meta.resolve("tsx")}" "${MAIN}"`;

@@ -1,4 +1,4 @@
--- Follows "Moving on to Baton's own API" of docs/from-profilestore.md, and the advice that it replaced.
+-- Follows docs/from-the-drop-in.md, and the advice that it replaced.
 local DropInHost = require(script.Parent.dropInHost)
 local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)

@@ -1,4 +1,4 @@
--- Follows "After a migration that has destroyed data" of docs/support.md, and the advice that it replaced.
+-- Follows "After a migration that has destroyed data" of docs/incidents.md, and the advice that it replaced.
 local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)

@@ -1,4 +1,4 @@
--- Follows "Clean up after an exploit" of docs/bulk-changes.md and "Rollback" of docs/support.md, and the advice that
+-- Follows "Clean up after an exploit" of docs/incidents.md and "Rollback" of docs/support.md, and the advice that
 -- they replaced.
 local DropInHost = require(script.Parent.dropInHost)
 local Features = require(script.Parent.features)

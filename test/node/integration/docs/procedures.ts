@@ -19,7 +19,7 @@ interface Sample {
 }
 
 const IMPORTING = "docs/importing.md";
-const SWITCH = "docs/from-profilestore.md";
+const SWITCH = "docs/from-the-drop-in.md";
 const RECORDS = "docs/record-server.md";
 const DRIVER = ["playerData"];
 
@@ -28,7 +28,7 @@ const WITHOUT_ATTACH = [/^playerData.attach\(\)/m, ""] as const;
 
 const laterMigration = { page: IMPORTING, has: /gold becomes coins/, exports: DRIVER };
 const sharingDriver = { page: SWITCH, has: /StartSessionAsync[^]*shareWith/, exports: DRIVER };
-const repair = { page: "docs/support.md", has: /isSound/, exports: DRIVER };
+const repair = { page: "docs/incidents.md", has: /isSound/, exports: DRIVER };
 const markedImport = { page: IMPORTING, has: /our old code/, exports: DRIVER };
 
 const NEXT_MIGRATION = {

@@ -96,7 +96,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		exports: ["playerData", "openSlot", "slots"],
 		hasNoScene: true,
 	},
-	shutdown: { page: "docs/sessions.md", has: /BindToClose/, exports: ["openArena", "refund"], hasNoScene: true },
+	shutdown: { page: RECIPES, has: /BindToClose/, exports: ["openArena", "refund"], hasNoScene: true },
 	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
 	transfer: { page: "docs/edits-in-depth.md", has: /function collect/, exports: ["collect"], hasNoScene: true },
 	sellAll: { page: "docs/edits-in-depth.md", has: /function sellAll/, exports: ["sellAll"], hasNoScene: true },
@@ -126,13 +126,13 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	withoutKit: { page: "docs/internals/tools.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
 	sharedRecords: {
-		page: "docs/from-profilestore.md",
+		page: "docs/from-the-drop-in.md",
 		has: /StartSessionAsync[^]*shareWith/,
 		exports: ["playerData"],
 		hasNoScene: true,
 	},
 	ownMigrations: {
-		page: "docs/from-profilestore.md",
+		page: "docs/from-the-drop-in.md",
 		has: /shareWith[^]*fill/,
 		exports: ["playerData"],
 		hasNoScene: true,
@@ -172,8 +172,8 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	// A counter in a form that needs Flamework. A spec of the recipes plays it.
 	{ page: "docs/recipes.md", has: /VisitCounter/ },
 	// The specs of their procedures play these.
-	{ page: "docs/support.md", has: /isSound/ },
-	{ page: "docs/from-profilestore.md", has: /receiveShared/ },
+	{ page: "docs/incidents.md", has: /isSound/ },
+	{ page: "docs/from-the-drop-in.md", has: /receiveShared/ },
 ];
 
 const CHANGES_DATA =
