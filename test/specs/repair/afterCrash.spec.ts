@@ -50,11 +50,14 @@ export = () => {
 				here.fault({ store: MARKER_STORE, op: "UpdateAsync", effect: "crashAfter" });
 				here.start(() => transaction([profile], (ctx) => ctx.send(here.grant, USER, 4)));
 				world.waitUntil(() => !here.server.alive, 60);
+				// A message that is over ten minutes newer makes the record forget older ids.
+				world.wait(HOUR);
+				new Office(world).ask((desk) => desk.send(USER, "grant", 100)).unwrap();
 				world.wait(1);
 				must(there.record()!.Meta.Inbox?.[0].Tx !== undefined, "the gift is bound");
 				const moment = version === "before" ? first : world.cloudTime();
 				there.run(() => there.driver.restoreAt(USER, moment)).unwrap();
-				same(afterVisit(there), "9 0", "coins and inbox");
+				same(afterVisit(there), "109 0", "coins and inbox");
 			});
 		});
 	}
