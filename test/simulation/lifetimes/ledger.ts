@@ -1,13 +1,15 @@
+import { Server } from "../../../kit/cloud/server";
 import { RawRecord } from "../../../src/shareWith/rawRecord";
 import { Findings } from "../common/sideGame";
 import { STORE } from "../fleet/games";
+import { hasFailed } from "../judge/incidents";
 import { Action, ActionKind, recipientOf } from "./actions";
 import { GUILD, GUILDS, keyOf, LifeData, Outcome, USERS } from "./api";
 import { Commits } from "./commits";
 import { Deployment } from "./deployments";
 import { EXEMPTIONS } from "./exemptions";
 import { Logs } from "./logs";
-import { isOutdatedSteal, whyDropped, whyRepeated } from "./replacements";
+import { isErasedSave, isOutdatedSteal, whyDropped, whyRepeated } from "./replacements";
 import { Restores } from "./restores";
 import { hasMessage, stateOf, StoredState, Tags } from "./storedState";
 import { Takeovers } from "./takeovers";
@@ -20,6 +22,8 @@ interface Account {
 	epoch: number;
 	/** The epoch that the last erasure began. */
 	erasedIn: number;
+	/** The JobIds of the servers that had the session at an erasure. */
+	readonly erasedUnder: Set<string>;
 	stored: StoredState;
 	/** The actions that are stored or confirmed, which every later load must have. */
 	readonly kept: Set<string>;
@@ -34,6 +38,7 @@ interface Account {
 export interface Expectation {
 	readonly epoch: number;
 	readonly kept: ReadonlyArray<string>;
+	readonly since: number;
 }
 
 /** Checks every stored version and every load of a life, and at its end that all actions are whole. */
@@ -58,6 +63,7 @@ export class Ledger {
 			this.accounts.set(user, {
 				epoch: 0,
 				erasedIn: 0,
+				erasedUnder: new Set(),
 				stored,
 				kept: new Set(),
 				owed: new Set(),
@@ -128,14 +134,17 @@ export class Ledger {
 
 	public expectationOf(user: number): Expectation {
 		const { epoch, kept } = this.accounts.get(user)!;
-		return { epoch, kept: [...kept] };
+		return { epoch, kept: [...kept], since: this.findings.world.now() };
 	}
 
-	public loaded(user: number, data: LifeData, { epoch, kept }: Expectation, server: string): void {
-		this.checkCounts(user, data, `the load on ${server}`);
+	public loaded(user: number, data: LifeData, { epoch, kept, since }: Expectation, server: Server): void {
+		this.checkCounts(user, data, `the load on ${server.name}`);
 		if (epoch !== this.epochOf(user)) return;
-		for (const id of kept)
-			if (!data.tags.has(id)) this.verdicts.broken(user, id, `is lost in the load on ${server}`);
+		for (const id of kept) {
+			if (data.tags.has(id)) continue;
+			if (this.isAdopted(user, server, since)) this.verdicts.exempt(id, EXEMPTIONS.adopted);
+			else this.verdicts.broken(user, id, `is lost in the load on ${server.name}`);
+		}
 	}
 
 	/** Checks that a long visit of all users to a driver with `receiveShared` has left no message for a handler. */
@@ -175,6 +184,14 @@ export class Ledger {
 		}
 	}
 
+	/** Rule 4.2: returns true if a driver's load has returned without the lock, because its one attempt has failed. */
+	private isAdopted(user: number, { name, jobId, world }: Server, since: number): boolean {
+		const { lock } = this.accounts.get(user)!.stored;
+		const calls = world.trace.select({ server: name, key: keyOf(user), op: "UpdateAsync", since });
+		const hasCause = calls.some((call) => hasFailed(call, world.now()));
+		return this.deployments.get(name)!.kind === "driver" && lock?.JobId !== jobId && hasCause;
+	}
+
 	private stored(user: number, record: RawRecord | undefined, writer: string): void {
 		const account = this.accounts.get(user)!;
 		const [before, after] = [account.stored, stateOf(record)];
@@ -204,12 +221,16 @@ export class Ledger {
 		if (after.data !== undefined) this.checkCounts(user, after.data, `the write of ${writer}`);
 	}
 
-	/** Returns the kind of a write that is neither a restore nor an erasure. An overwrite then counts as stored. */
+	/** Returns the kind of a write that is no restore, and leaves a record. An overwrite then counts as stored. */
 	private kindOf(write: Write): WriteKind {
 		const { before, after } = write;
 		for (const id of tagsOnlyIn(after, before)) {
 			const kind = this.openOverwrites.get(id);
 			if (this.openOverwrites.delete(id)) return kind!;
+		}
+		if (isErasedSave(write, this.accounts.get(write.user)!.erasedUnder)) {
+			this.verdicts.exempt(`write ${this.writes}`, EXEMPTIONS.originalSave);
+			return "erasure";
 		}
 		if (!isOutdatedSteal(write)) return "ordinary";
 		this.verdicts.exempt(`write ${this.writes}`, EXEMPTIONS.oldStealData);
@@ -245,6 +266,7 @@ export class Ledger {
 		for (const id of account.owed) if (!hasMessage(after, id)) account.rolledBack.add(id);
 		account.epoch += 1;
 		if (kind === "erasure") account.erasedIn = account.epoch;
+		if (kind === "erasure" && before.sessionOf !== undefined) account.erasedUnder.add(before.sessionOf);
 		account.kept.clear();
 		account.owed.clear();
 	}

@@ -62,7 +62,7 @@ export class Players {
 			if (session === undefined) return;
 			visit.session = session;
 			this.findings.count(`a load on ${deployment.isLastRelease ? "the last release" : deployment.kind}`);
-			this.ledger.loaded(user, session.data(), expectation, server.name);
+			this.ledger.loaded(user, session.data(), expectation, server);
 			for (const receipt of this.receipts)
 				if (receipt.action.users[0] === user) server.spawn(() => this.process(receipt, visit));
 		});

@@ -28,6 +28,15 @@ export function isOutdatedSteal({ before, after, by }: Write): boolean {
 	return by?.isLastRelease === true && by.steals === true && isFree && isChanged;
 }
 
+/**
+ * Returns true if an original library removes data from a record that was erased during an earlier session on the same
+ * server. It tells its sessions apart by `SessionLoadCount`, which the erasure has restarted.
+ */
+export function isErasedSave({ before, after, by }: Write, erasedUnder: ReadonlySet<string>): boolean {
+	const isSameServer = before.sessionOf !== undefined && erasedUnder.has(before.sessionOf);
+	return by?.kind === "original" && isSameServer && !tagsOnlyIn(before, after).isEmpty();
+}
+
 /** Returns the exemption under which a restore or an overwrite may drop a waiting message, if there is one. */
 export function whyDropped(id: string, write: Write, kind: WriteKind, past: Past): Exemption | undefined {
 	const { before, by } = write;

@@ -32,6 +32,8 @@ export interface StoredState {
 	readonly restoreId?: string;
 	/** The lock, if one of Baton's servers holds it. */
 	readonly lock?: RawRecord["Lock"];
+	/** The JobId of the server that has the session by the original libraries' rules. */
+	readonly sessionOf?: string;
 	/** False if Baton has never written a driver's fields, so that a driver with `importLegacy` would import it. */
 	readonly hasMeta: boolean;
 }
@@ -49,12 +51,13 @@ function isOpen({ MetaData }: RawRecord): boolean {
 	return MetaData !== undefined && MetaData.ActiveSession !== CLOSED;
 }
 
+function sessionIn({ MetaData }: RawRecord): SessionTag | undefined {
+	return MetaData?.ActiveSession !== CLOSED ? MetaData?.ActiveSession : undefined;
+}
+
 /** An original library leaves `Lock` in the record when it takes or ends the session. */
 function lockOf(record: RawRecord): RawRecord["Lock"] {
-	const { Lock, MetaData } = record;
-	return !isOpen(record) || (MetaData!.ActiveSession as SessionTag | undefined)?.[2] === Lock?.Token
-		? Lock
-		: undefined;
+	return !isOpen(record) || sessionIn(record)?.[2] === record.Lock?.Token ? record.Lock : undefined;
 }
 
 export function stateOf(record: RawRecord & { readonly CKRestoreIds?: ReadonlyArray<string> } = {}): StoredState {
@@ -82,6 +85,7 @@ export function stateOf(record: RawRecord & { readonly CKRestoreIds?: ReadonlyAr
 		lastUpdate: GlobalUpdates?.[0] ?? 0,
 		restoreId: Meta?.RestoreIds?.[0] ?? CKRestoreIds?.[0],
 		lock: lockOf(record),
+		sessionOf: sessionIn(record)?.[1],
 		hasMeta: Meta !== undefined,
 	};
 }

@@ -3,7 +3,7 @@ import { Action } from "../../simulation/lifetimes/actions";
 import { GIFT, mark, newData } from "../../simulation/lifetimes/api";
 import { Deployment } from "../../simulation/lifetimes/deployments";
 import { EXEMPTIONS } from "../../simulation/lifetimes/exemptions";
-import { whyDropped, whyRepeated } from "../../simulation/lifetimes/replacements";
+import { isErasedSave, whyDropped, whyRepeated } from "../../simulation/lifetimes/replacements";
 import { stateOf, StoredState } from "../../simulation/lifetimes/storedState";
 import { same } from "../assertions";
 
@@ -47,5 +47,19 @@ export = () => {
 		same(whyOn(true, true), EXEMPTIONS.oldSteal, "the last release's Steal");
 		same(whyOn(true, false), undefined, "its other writes");
 		same(whyOn(false, true), undefined, "today's Steal");
+	});
+
+	it("only an original library may remove data, and only on a server whose session was erased", () => {
+		const held = { ...versionWith({ tag: true }), sessionOf: "holder" };
+		const isExempt = (kind: Deployment["kind"], erasedUnder: string): boolean => {
+			const by: Deployment = { kind, library: "ProfileStore", isLastRelease: false, version: 0, options: {} };
+			return isErasedSave(
+				{ user: 1, before: held, after: versionWith({}), writer: "S1", by },
+				new Set([erasedUnder]),
+			);
+		};
+		same(isExempt("original", "holder"), true, "that server");
+		same(isExempt("original", "another"), false, "another server");
+		same(isExempt("dropIn", "holder"), false, "a drop-in");
 	});
 };
