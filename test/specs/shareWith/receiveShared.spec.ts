@@ -288,6 +288,8 @@ export = () => {
 					at.run(() => at.driver.message(name, onlyCoins, options as MessageOptions));
 				define(shares, "misspelled", { recieveShared: true })();
 				expectText(shares.server.warnings.join(), 'no option "recieveShared"', "[unknown_option]");
+				define(shares, "bare", true)();
+				same(shares.warned("takes a table of options"), 1, "the warnings of a bare value");
 				thrownBy(define(shares, "gift", { receiveShared: "locked" }), 'must be a boolean or "active"');
 				thrownBy(define(new Game(world), "gift", RECEIVES), '"gift"', 'needs a driver with "shareWith"');
 				define(shares, "gift", RECEIVES)();
