@@ -14,7 +14,7 @@ import {
 	unstorable,
 } from "./core";
 import { ReportUnstorable } from "./report";
-import { isUnchanged, noteOn, Settled } from "./settled";
+import { cacheEntryFor, isUnchanged, Settled } from "./settled";
 
 declare const rawlen: (value: object) => number;
 
@@ -30,7 +30,7 @@ export interface NormalizeOptions {
 	 * elements may have moved.
 	 */
 	readonly lastOf?: (value: object) => object | undefined;
-	/** An unchanged table in `known` becomes its part of `last`, and is not reported again. New notes go to `found`. */
+	/** An unchanged table in `known` becomes its part of `last`, and is not reported again. New cache entries go to `found`. */
 	readonly settled?: { readonly known: ReadonlyMap<object, Settled>; readonly found: Map<object, Settled> };
 	/** Returns true for a string that is known to be valid UTF-8. */
 	readonly isValidText?: (text: string) => boolean;
@@ -43,7 +43,7 @@ export interface NormalizeOptions {
 interface Walk extends NormalizeOptions {
 	readonly path: Array<defined>;
 	readonly open: Set<object>;
-	/** The values lost so far. A table with one gets no note, since its copy depends on more than its contents. */
+	/** The values lost so far. A table with one is not cached, since its copy depends on more than its contents. */
 	losses: number;
 }
 
@@ -166,9 +166,9 @@ function normalTable(value: Table, last: unknown, atPath: unknown, walk: Walk): 
 		// If both 1 and "1" are keys, the order of iteration decides which value is lost.
 		if (name !== key && copy!.has(name)) walk.losses += 1;
 		const stored = parts?.get(name);
-		const note = settled?.known.get(child as object);
-		const isInPlace = note?.key === key && note.stored === stored && note.place === (place ??= placeOf(walk));
-		if (isInPlace && isUnchanged(child as Table, note)) {
+		const cached = settled?.known.get(child as object);
+		const isInPlace = cached?.key === key && cached.stored === stored && cached.place === (place ??= placeOf(walk));
+		if (isInPlace && isUnchanged(child as Table, cached)) {
 			(copy ??= plainCopy(value)).set(name, stored);
 			continue;
 		}
@@ -177,7 +177,7 @@ function normalTable(value: Table, last: unknown, atPath: unknown, walk: Walk): 
 		const normal = trusted?.has(child as object) === true ? child : normalChild(key, child, was, stored, walk);
 		if (normal === undefined) lose(walk);
 		if (settled !== undefined && walk.losses === losses && typeIs(child, "table") && !rawequal(normal, child)) {
-			const found = noteOn(child as Table, normal, stored, (place ??= placeOf(walk)), key);
+			const found = cacheEntryFor(child as Table, normal, stored, (place ??= placeOf(walk)), key);
 			if (found !== undefined) settled.found.set(child, found);
 		}
 		const made = normal ?? (length > 0 ? false : was);

@@ -6,7 +6,7 @@ declare const rawlen: (value: object) => number;
 
 type Table = Map<defined, unknown>;
 
-/** The most tables that one note covers. A larger inventory gets a note for each item, so a change voids only one. */
+/** The most tables that one cache entry covers. A larger inventory gets an entry for each item, so that a change invalidates only one. */
 const MAX_TABLES = 32;
 
 /** Everything that `normalize` reads from one table, without the contents of the tables inside it. */
@@ -17,13 +17,13 @@ interface Contents {
 	readonly isBare: boolean;
 }
 
-/** A note on a *settled* table: one that `normalize` has to copy, and whose copy equals its part of the snapshot. */
+/** A cache entry for a *settled* table: one that `normalize` has to copy, and whose copy equals its part of the snapshot. */
 export interface Settled {
 	/** The path of the table's parent, and its key there. Warnings name both, so a moved table is reported again. */
 	readonly place: string;
 	readonly key: defined;
 	readonly stored: unknown;
-	/** The note must not refer to its own table, or a `WeakMap` would keep both. */
+	/** The entry must not refer to its own table, or a `WeakMap` would keep both. */
 	readonly own: Contents;
 	readonly inner?: ReadonlyMap<Table, Contents>;
 }
@@ -46,10 +46,10 @@ function holds(value: Table, { entries, size, length, isBare }: Contents): boole
 }
 
 /**
- * Returns a note on `value`, which `normalize` has turned into `normal`. Returns undefined unless that equals `stored`,
+ * Returns a cache entry for `value`, which `normalize` has turned into `normal`. Returns undefined unless that equals `stored`,
  * or if `value` has too many tables, or a buffer, which can change in place.
  */
-export function noteOn(
+export function cacheEntryFor(
 	value: Table,
 	normal: unknown,
 	stored: unknown,
@@ -68,7 +68,7 @@ export function noteOn(
 	return { place, key, stored, own: contentsOf(value), inner };
 }
 
-/** Returns true if `value` and every table inside it hold exactly what they did when the note was made. */
+/** Returns true if `value` and every table inside it hold exactly what they did when it was cached. */
 export function isUnchanged(value: Table, { own, inner }: Settled): boolean {
 	if (inner !== undefined) for (const [each, contents] of inner) if (!holds(each, contents)) return false;
 	return holds(value, own);

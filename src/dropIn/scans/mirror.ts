@@ -40,7 +40,7 @@ export class Mirror {
 	 * their originals and new tables at first, instead of all of the data.
 	 */
 	private copies = new Set<object>();
-	/** The notes with which a scan's first attempt skips those originals that have not changed. */
+	/** The cache with which a scan's first attempt skips those originals that have not changed. */
 	private readonly settled = new WeakMap<object, Settled>();
 
 	public constructor(
@@ -75,9 +75,9 @@ export class Mirror {
 		if (mayFit) {
 			const found = new Map<object, Settled>();
 			if (this.take(this.copies.isEmpty() ? data : this.normalized(data, this.sources, found), look)) {
-				// Keep notes only if their warnings were given, and the fold has checked the trusted tables in them.
+				// Keep cache entries only if their warnings were given, and the fold has checked the trusted tables in them.
 				if (!this.isPeeking && look?.least === undefined)
-					for (const [value, note] of found) this.settled.set(value, note);
+					for (const [value, entry] of found) this.settled.set(value, entry);
 				return this.snapshot;
 			}
 		}

@@ -68,7 +68,7 @@ class Watched {
 		return `${textOf(mirror.scan(data, look))}, stale: ${mirror.isStale}, losses: ${mirror.losses}`;
 	}
 
-	/** Scans until the unchanged tables have notes. */
+	/** Scans until the unchanged tables are cached. */
 	public settle(data: Table): void {
 		for (const _ of $range(1, 2)) this.scan(data);
 	}
@@ -167,24 +167,24 @@ function startData(): object {
 }
 
 /**
- * Scans the same changing tables with two mirrors, of which one forgets its notes before each scan, and throws if they
+ * Scans the same changing tables with two mirrors, of which one clears its cache before each scan, and throws if they
  * disagree. Returns the work of both.
  */
-function playRandomly(seed: number): [noted: number, plain: number] {
+function playRandomly(seed: number): [cached: number, plain: number] {
 	const random = new SeededRandom(seed);
 	const start = startData();
 	const both = [new Watched(start), new Watched(start)];
-	const [noted, plain] = both;
-	const data = noted.mirror.open() as Table;
+	const [cached, plain] = both;
+	const data = cached.mirror.open() as Table;
 	// The second mirror must know the tables that the first has opened.
 	for (const name of ["sources", "lastGood", "copies"])
-		rawset(plain.mirror, name, table.clone(rawget(noted.mirror, name) as object));
+		rawset(plain.mirror, name, table.clone(rawget(cached.mirror, name) as object));
 	const edits = new RandomEdits(data, random);
 	for (const step of $range(1, STEPS)) {
 		const scan = (looks: ReadonlyArray<LastLook> = []): void => {
 			rawset(plain.mirror, "settled", new WeakMap());
-			same(noted.scan(data, looks[0]), plain.scan(data, looks[1]), `seed ${seed}, step ${step}: the snapshot`);
-			same(noted.warnings.join(), plain.warnings.join(), `seed ${seed}, step ${step}: the warnings`);
+			same(cached.scan(data, looks[0]), plain.scan(data, looks[1]), `seed ${seed}, step ${step}: the snapshot`);
+			same(cached.warnings.join(), plain.warnings.join(), `seed ${seed}, step ${step}: the warnings`);
 		};
 		const undo = edits.checkpoint();
 		const rewinds = both.map(({ mirror }) => mirror.checkpoint());
@@ -200,13 +200,13 @@ function playRandomly(seed: number): [noted: number, plain: number] {
 			for (const _ of $range(1, random.integer(0, 2))) edits.change();
 			for (const _ of $range(1, random.integer(1, 3))) scan();
 		}
-		// Undo most losses, since a table with one gets no note.
+		// Undo most losses, since a table with one is not cached.
 		if (random.chance(plain.mirror.losses > 0 || plain.mirror.isPartial() ? 0.7 : 0.2)) {
 			undo();
 			if (random.chance(0.5)) for (const rewind of rewinds) rewind();
 		}
 	}
-	return [noted.work, plain.work];
+	return [cached.work, plain.work];
 }
 
 export = () => {
@@ -246,14 +246,14 @@ export = () => {
 			expectText(watched.warnings.join(), "Data.pet has a metatable");
 		});
 
-		it("gives the same snapshots and warnings with and without notes, after random changes", () => {
+		it("gives the same snapshots and warnings with and without the cache, after random changes", () => {
 			let [work, workWithout] = [0, 0];
 			for (const seed of $range(1, SEEDS)) {
-				const [noted, plain] = playRandomly(seed);
-				work += noted;
+				const [cached, plain] = playRandomly(seed);
+				work += cached;
 				workWithout += plain;
 			}
-			must(work < 0.8 * workWithout, `the notes have only cut the work from ${workWithout} to ${work}`);
+			must(work < 0.8 * workWithout, `the cache has only cut the work from ${workWithout} to ${work}`);
 		});
 	});
 };
