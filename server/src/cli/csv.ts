@@ -35,7 +35,8 @@ function cellsOf(raw: ReadonlyArray<string>): Array<string> {
 
 export function openQuote(row: number): Error {
 	return new Error(
-		`row ${row} opens a quote (") and does not close it, which would hide the rows below. Close or remove it`,
+		`row ${row} opens a quote (") and does not close it, which would hide the rows below. Close or remove it. ` +
+			"If a cell there is meant to have several lines, one of them looks like a row, so join them",
 	);
 }
 
@@ -77,26 +78,30 @@ export function eachLine(text: string, delimiter: Delimiter, take: (line: Line) 
 
 /**
  * Returns true if an unclosed quote has merged the following rows into this one. A real multiline cell has valid
- * quoting, and none of its lines looks like a row.
+ * quoting, and none of its lines looks like a row, except that the row's own player may follow it in `column`.
  */
 export function swallowsRows(
-	{ text }: Line,
+	{ text, cells }: Line,
 	delimiter: Delimiter,
+	column: number,
 	isRow: (cells: ReadonlyArray<string>) => boolean,
 ): boolean {
-	const [, ...below] = text.split("\n");
-	if (below.length === 0) return false;
+	if (!text.includes("\n")) return false;
 	try {
 		parse(text, { delimiter, trim: true });
 	} catch {
 		return true;
 	}
 	// Discard the parsed rows, since the cell may contain all of a large file.
-	let hasRow = false;
+	let [lines, rows, hasRow] = [0, 0, false];
 	const look = (raw: Array<string>): null => {
-		hasRow ||= isRow(cellsOf(raw));
+		const found = cellsOf(raw);
+		const isFirst = lines++ === 0;
+		if (!isRow(found)) return null;
+		hasRow ||= !isFirst && (rows > 0 || found[column] !== cells[column]);
+		rows += 1;
 		return null;
 	};
-	parse(below.join("\n"), { ...optionsFor(delimiter), quote: false, on_record: look });
+	parse(text, { ...optionsFor(delimiter), quote: false, on_record: look });
 	return hasRow;
 }

@@ -80,14 +80,14 @@ function playersIn(
 		return player;
 	};
 	const isRow = (cells: ReadonlyArray<string>): boolean =>
-		takesKeys ? cells.length > 1 : USER_ID.test(cells[index] ?? "");
+		takesKeys ? cells.length > Math.max(1, index) : USER_ID.test(cells[index] ?? "");
 
 	const players: Array<Player> = [];
 	const problems: Array<string> = [];
 	let refused = 0;
 	eachLine(text, delimiter, (line) => {
 		const hasBrokenKey = takesKeys && line.cells[index]?.includes("\n") === true;
-		if (hasBrokenKey || swallowsRows(line, delimiter, isRow)) throw openQuote(line.row);
+		if (hasBrokenKey || swallowsRows(line, delimiter, index, isRow)) throw openQuote(line.row);
 		try {
 			const player = playerIn(line);
 			if (player !== undefined) players.push(player);

@@ -95,6 +95,14 @@ test("a first row that may be a player is no heading", (context) => {
 	assert.match(warnings(), /"Builderman", is read as a heading/);
 });
 
+test("a cell of several lines may come before the player's own id or key", () => {
+	assert.equal(whoIn('time,note,user id / 1,"lost my pets / help, please",7 / 2,ok,8'), "7,8");
+	assert.equal(whoIn('note,user id / "lost / my pets",7'), "7");
+	assert.equal(whoIn('time,note,key / 1,"lost my pets / help, please",A'), "A");
+	for (const lines of ['note,user id / "dupe,7 / is 5",8', 'note,user id / "dupe / again,7 / is 5",8'])
+		assert.throws(() => whoIn(lines), /row 2 opens a quote.*several lines/, lines);
+});
+
 test("an open quote is named, and hides no rows", () => {
 	for (const lines of ['key / "Player_7 / Player_8 / Player_9"', 'key,note,by / A,"dupe / B,ok / C,5"'])
 		assert.throws(() => whoIn(lines), /row 2 opens a quote/, lines);
