@@ -29,6 +29,9 @@ return runtime
 const IMPORT = /TS\.import\(script, (script(?:\.Parent)*)((?:, "\w+")*)\)/g;
 const LIBRARY = /TS\.import\(script, TS\.getModule\(script, "@rbxts", "(\w+)"\)[\w.]*\)/g;
 
+/** Keeps a module without types out of Studio's Script Analysis, where its false alarms would hide the game's own. */
+const UNCHECKED = "--!nocheck\n--!nolint\n";
+
 /** A compiled module that needs no runtime library of roblox-ts. `depth`: how many folders it is below the top one. */
 function standalone(source: string, depth: number, file: string): string {
 	const top = `script${".Parent".repeat(depth + 1)}`;
@@ -41,7 +44,7 @@ function standalone(source: string, depth: number, file: string): string {
 	if (rest !== null) throw new StepFailure(`${file} needs more of the runtime library: ${rest[0]}`);
 	// Such as `--!native`, which counts only before all code.
 	const directives = /^(?:--!.*\n)*/.exec(source)![0];
-	return directives + code;
+	return UNCHECKED + directives + code;
 }
 
 /** Makes the Luau package of what is compiled in `out`: a folder that works by itself, with a typed entry. */
@@ -58,9 +61,9 @@ export function makeLuauPackage(folder: string): void {
 	}
 	const vendor = join(folder, "vendor");
 	mkdirSync(vendor, { recursive: true });
-	writeFileSync(join(vendor, "runtime.luau"), RUNTIME);
-	for (const name of DEPENDENCIES) writeFileSync(join(vendor, `${name}.luau`), dependencySource(name));
-	writeFileSync(join(folder, "data", "firstIndex.luau"), "return { FIRST_INDEX = 1 }\n");
+	writeFileSync(join(vendor, "runtime.luau"), UNCHECKED + RUNTIME);
+	for (const name of DEPENDENCIES) writeFileSync(join(vendor, `${name}.luau`), UNCHECKED + dependencySource(name));
+	writeFileSync(join(folder, "data", "firstIndex.luau"), `${UNCHECKED}return { FIRST_INDEX = 1 }\n`);
 	makeLuauClient(folder);
 	const entry = luauEntry(readFileSync(join(compiled, "init.luau"), "utf8"));
 	writeFileSync(join(folder, "init.luau"), entry);

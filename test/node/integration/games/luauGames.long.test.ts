@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { copyFolder } from "../../../../kit/host/copyFolder.js";
@@ -56,6 +56,16 @@ test("directives stay above the code of each Luau module", () => {
 		lostDirectives(fromRoot("src"), each),
 	);
 	assert.deepEqual(lost, [], `An "export … from" moves directives down:\n${lost.join("\n")}`);
+});
+
+test("Script Analysis checks only the typed entries of the Luau package", () => {
+	const top = join(folder, "luau", "src");
+	const modules = (readdirSync(top, { recursive: true }) as Array<string>).filter((name) => name.endsWith(".luau"));
+	const startingWith = (header: string): Array<string> =>
+		modules.filter((name) => readFileSync(join(top, name), "utf8").startsWith(header));
+	const entries = ["init", "readonly", "ProfileStore", "ProfileService", join("BatonClient", "init")];
+	assert.deepEqual(startingWith("--!strict\n").sort(), entries.map((name) => `${name}.luau`).sort());
+	assert.equal(startingWith("--!nocheck\n--!nolint\n").length, modules.length - entries.length);
 });
 
 test("Luau's type checkers accept the public types and the manual's code", async (t) => {
