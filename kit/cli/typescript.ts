@@ -165,8 +165,13 @@ async function runCompiler(game: TypeScriptGame, project: string): Promise<void>
 	}
 	const { bin } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly bin: Readonly<Record<string, string>> };
 	const compiler = join(dirname(manifest), bin.rbxtsc ?? "");
-	const { code, output } = await runNode([compiler, "--rojo", project], { cwd: game.folder });
-	if (code !== 0) throw new StepFailure("The game does not compile. Fix the errors that roblox-ts reports.", output);
+	const compileIn = (cwd: string) => runNode([compiler, "-p", game.folder, "--rojo", project], { cwd });
+	let result = await compileIn(game.folder);
+	// Flamework resolves paths from the working directory, and a game with several places is built from its top folder.
+	const top = [game.folder, ...ancestorsOf(game.folder)].find((each) => existsSync(join(each, "package.json")));
+	if (result.code !== 0 && top !== undefined && top !== game.folder) result = await compileIn(top);
+	if (result.code !== 0)
+		throw new StepFailure("The game does not compile. Fix the errors that roblox-ts reports.", result.output);
 }
 
 /** Compiles a game with its own roblox-ts, if a source was changed, added or deleted since the last time. */

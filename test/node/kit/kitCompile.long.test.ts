@@ -79,3 +79,24 @@ void test("the kit goes on watching the folder of a project that is half edited 
 	for (const name of ["half", "gone"])
 		assert.deepEqual(await watchedPaths(join(folder, `${name}.project.json`)), [folder]);
 });
+
+void test("the kit compiles a place from the top folder if it does not compile from its own", async (context) => {
+	// Like Flamework's transformer, this compiler looks for a path of the game in its working directory.
+	const compiler = (path: string): string => `const { existsSync, writeFileSync } = require("fs");
+		if (!existsSync("${path}")) process.exit(1);
+		writeFileSync(process.argv[process.argv.indexOf("-p") + 1] + "/called", "");`;
+	for (const path of ["places/game/src", "src"]) {
+		const folder = writeGame(mkdtempSync(join(tmpdir(), "baton-places-")), {
+			"package.json": "{}",
+			"node_modules/roblox-ts/package.json": GAME["node_modules/roblox-ts/package.json"],
+			"node_modules/roblox-ts/cli.js": compiler(path),
+			"places/game/game.project.json": { $className: "DataModel", ServerScriptService: { $path: "out" } },
+			"places/game/tsconfig.json": '{ "compilerOptions": { "rootDir": "src", "outDir": "out" } }',
+			"places/game/src/main.server.ts": "",
+		});
+		context.after(() => rmSync(folder, { recursive: true }));
+		const project = join(folder, "places", "game", "game.project.json");
+		for (const game of await typeScriptOf(readProject(project))) await compileGame(game, project);
+		assert.ok(existsSync(join(folder, "places", "game", "called")), path);
+	}
+});
