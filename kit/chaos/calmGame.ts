@@ -32,6 +32,12 @@ export class CalmGame implements Calm {
 		return this.users.heard(remote).map(({ user, args }) => ({ userId: user.id, args }));
 	}
 
+	public ownsPass(userId: number, passId: number): boolean {
+		if (!typeIs(userId, "number") || !typeIs(passId, "number"))
+			error("calm.ownsPass takes a user id and the id of a gamepass, both as numbers. A key is no user id.", 0);
+		return this.world.gamePasses.get(userId)?.has(passId) === true;
+	}
+
 	public same(what: string, actual: unknown, expected: unknown): string | undefined {
 		if (textOf(actual) === textOf(expected)) return undefined;
 		const [is, should] = [show(actual), show(expected)];

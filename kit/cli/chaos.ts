@@ -24,6 +24,7 @@ npx baton-kit chaos --keep-going        continues after a broken rule, and count
 npx baton-kit chaos --whole             prints the full trace and lists instead of shortening them
 npx baton-kit chaos --place game.rbxl   syncs the project into a place saved from Studio
 npx baton-kit chaos --strict            also fails if a script is stuck in WaitForChild
+npx baton-kit chaos --require-targets   also fails if no game had the target of a trigger
 npx baton-kit chaos other.project.json  uses another Rojo project
 npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both summaries`;
 
@@ -32,6 +33,7 @@ const MISSING = `has no module named "chaos", which lists what players do and wh
 return {
 	slowCalls = true,
 	exploiters = true,
+	forgedTriggers = true,
 	actions = {
 		give = function(player)
 			player:fire("Give", player:friend(), player:number(1, 50))
@@ -113,6 +115,7 @@ function print({ game }: Subject, ...paragraphs: ReadonlyArray<string>): void {
 interface ReportFlags {
 	readonly strict?: boolean;
 	readonly whole?: boolean;
+	readonly "require-targets"?: boolean;
 }
 
 /** Prints a search's results and its `table`, which may be empty. Returns true if the search passed. */
@@ -137,7 +140,10 @@ function report(subject: Subject, { failure, tally }: ChaosOutcome, table: strin
 	print(subject, table, unchangingText(coverage, whole), notReached, untriedText(tally));
 	const waiting = notices.isEmpty() ? "" : `, with ${notices.waiting()}`;
 	console.log(`${outcomeText(tally)}${waiting}; ${leftOutText(coverage)}`);
-	return tally.brokenGames === 0 && (!strict || notices.isEmpty());
+	const lacksTargets = flags["require-targets"] === true && coverage.missingTargets().length > 0;
+	if (lacksTargets)
+		console.log('The search fails, because of --require-targets. Correct the names under "Not reached".');
+	return tally.brokenGames === 0 && !lacksTargets && (!strict || notices.isEmpty());
 }
 
 /** Runs `baton-kit chaos`, and returns the exit code. */
@@ -153,6 +159,7 @@ export async function chaos(args: Array<string>): Promise<number> {
 			place: { type: "string" },
 			trace: { type: "boolean" },
 			strict: { type: "boolean" },
+			"require-targets": { type: "boolean" },
 			"keep-going": { type: "boolean" },
 			compare: { type: "string" },
 			whole: { type: "boolean" },

@@ -76,6 +76,8 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 	public readonly memoryStores: EmulatedMemoryStores;
 	private readonly restartScheduled: EmulatedSignal<[restartTime: RestartTime, source: string, attributes: object]>;
 	private readonly closers = new Array<() => void>();
+	/** The name of the `Enum.CloseReason` that `BindToClose` callbacks get, once it is known. */
+	private closeReason?: string;
 	private readonly onDeath = new Array<() => void>();
 	private readonly cutOff = new Set<ServiceName>();
 
@@ -121,11 +123,11 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 			clock: this.clocks.monotonic,
 			time: () => this.clocks.wall(),
 			random: () => random.fraction(),
-			bindToClose: (callback) => {
+			bindToClose: (callback: (reason?: string) => void) => {
 				if (this.closing) error("BindToClose: the game is closing already", 0);
 				const owner = this.runner.currentScript();
 				this.closers.push(() => {
-					if (!owner.isDestroyed) callback();
+					if (!owner.isDestroyed) callback(this.closeReason);
 				});
 			},
 			restartScheduled: this.restartScheduled,
@@ -229,6 +231,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 		this.world.trace.note(this.name, `shutdown ${order}`);
 		const wake = this.world.waker();
 		const leaving = this.players();
+		this.closeReason ??= leaving.isEmpty() ? "ServerEmpty" : "DeveloperShutdown";
 		const removeNext = (): void => {
 			const player = leaving.shift();
 			if (player !== undefined) this.leave(player);
@@ -300,6 +303,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 		attributes = {},
 	): void {
 		this.world.trace.note(this.name, `restart in ${seconds} s`);
+		this.closeReason = source;
 		const restartTime = { UnixTimestampMillis: math.floor((this.world.cloudTime() + seconds) * 1000) };
 		this.restartScheduled.fire(restartTime, source, attributes);
 	}

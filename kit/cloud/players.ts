@@ -39,6 +39,9 @@ export class EmulatedPlayer {
 	}
 }
 
+/** The name of an `Enum.PlayerExitReason`. */
+type ExitReason = "Unknown" | "CreatorKick";
+
 /** A recorded kick. `at` is in virtual seconds. */
 export interface KickNote {
 	readonly player: Player;
@@ -51,7 +54,7 @@ export interface KickNote {
 export class EmulatedPlayers {
 	public readonly ClassName = "Players";
 	public readonly PlayerAdded: EmulatedSignal<[player: Player]>;
-	public readonly PlayerRemoving: EmulatedSignal<[player: Player, reason: unknown]>;
+	public readonly PlayerRemoving: EmulatedSignal<[player: Player, reason: ExitReason]>;
 	/** Everyone kicked so far. */
 	public readonly kicks = new Array<KickNote>();
 	/** Creates the `Player` that scripts see, such as an instance in the server's `game`, before PlayerAdded fires. */
@@ -96,12 +99,12 @@ export class EmulatedPlayers {
 	}
 
 	/** Takes someone out: PlayerRemoving fires, then the player is gone. */
-	public remove(who: Player): void {
+	public remove(who: Player, reason: ExitReason = "Unknown"): void {
 		const player = this.present.find(({ face }) => face === who);
 		if (player === undefined || this.leaving.has(player)) return;
 		this.leaving.add(player);
 		this.note(`leave ${player.UserId}`);
-		this.PlayerRemoving.fire(who, undefined);
+		this.PlayerRemoving.fire(who, reason);
 		this.beforeChange();
 		this.present = this.present.filter((other) => other !== player);
 		this.leaving.delete(player);
@@ -114,6 +117,6 @@ export class EmulatedPlayers {
 		if (player.Parent !== this || !this.runner.alive) return;
 		this.kicks.push({ player: player.face, userId: player.UserId, message, at: this.scheduler.now });
 		this.note(`kick ${player.UserId}: ${message}`);
-		this.scheduler.after(1 / 60, () => this.runner.act(() => this.remove(player.face)));
+		this.scheduler.after(1 / 60, () => this.runner.act(() => this.remove(player.face, "CreatorKick")));
 	}
 }

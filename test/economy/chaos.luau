@@ -29,6 +29,7 @@ end
 return {
 	slowCalls = true,
 	exploiters = true,
+	forgedTriggers = true,
 	actions = require(script.Parent.actions),
 	products = { Data.PRODUCT },
 	services = {

@@ -51,6 +51,7 @@ end
 return {
 	slowCalls = true,
 	exploiters = true,
+	forgedTriggers = true,
 	beforeScripts = beforeScripts,
 	actions = {
 		plant = function(player: any)

@@ -16,12 +16,12 @@ import {
 } from "../planted/measure.ts";
 import { makeModel } from "../release/model.ts";
 
-const USAGE = `npm run test:planted                  plants bugs in test/economy and test/farm, one at a time, and searches ${GAMES_PER_BUG} chaos games
-                                      for each; then plays ${CORRECT_GAMES} games without a bug
+const USAGE = `npm run test:planted                  plants bugs in test/economy, test/farm and test/mine, one at a time, and searches
+                                      ${GAMES_PER_BUG} chaos games for each; then plays ${CORRECT_GAMES} games without a bug
 npm run test:planted -- --game farm   plays only that game
 npm run test:planted -- --first <n>   sets the first seed, which is otherwise random
 npm run test:planted -- <text>        plays only the bugs whose name contains the text
-npm run test:planted -- --plain       plays only the bugs, without slowCalls and exploiters
+npm run test:planted -- --plain       plays only the bugs, without slowCalls, exploiters and forgedTriggers
 npm run test:planted -- --no-bounds   plays only the farm's bugs, with one rule against debt in place of its own`;
 
 const REQUIRED_SHARE = 5 / 6;

@@ -4,16 +4,17 @@ import { runKitSources, writeGame } from "../lib/kitGames.ts";
 import { fromRoot } from "../lib/root.ts";
 import { BUGS, type Bugs, type Edit } from "./bugs.ts";
 import { FARM_BUGS } from "./farmBugs.ts";
+import { MINE_BUGS } from "./mineBugs.ts";
 import { plant } from "./plant.ts";
 
 /** The bugs of each game, by its folder in `test`. */
-export const PLANTED: Readonly<Record<string, Bugs>> = { economy: BUGS, farm: FARM_BUGS };
+export const PLANTED: Readonly<Record<string, Bugs>> = { economy: BUGS, farm: FARM_BUGS, mine: MINE_BUGS };
 export const GAMES_PER_BUG = 40;
 export const CORRECT_GAMES = 200;
 /** Each game stays in a folder below this one, so that its seeds can be replayed. */
 export const FOLDER = fromRoot("build", "planted");
 
-const WITHOUT_OPTIONS = ["slowCalls", "exploiters"].map((option): Edit => [`${option} = true,`, ""]);
+const WITHOUT_OPTIONS = ["slowCalls", "exploiters", "forgedTriggers"].map((option): Edit => [`${option} = true,`, ""]);
 /** Leaves the farm one rule against debt, and no checks. Of two fields with one name, Luau keeps the later. */
 const WITHOUT_BOUNDS: ReadonlyArray<Edit> = [
 	["player:check(not plantedAt", "player:check(true or not plantedAt"],
@@ -30,7 +31,7 @@ export interface Measurement {
 	/** The path of `Baton.rbxm`. */
 	readonly model: string;
 	readonly firstSeed: number;
-	/** Turns `slowCalls` and `exploiters` off. */
+	/** Turns `slowCalls`, `exploiters` and `forgedTriggers` off. */
 	readonly isPlain: boolean;
 	/** Replaces the farm's rules with one against debt. */
 	readonly lacksBounds: boolean;

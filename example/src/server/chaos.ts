@@ -18,6 +18,7 @@ const priceOf = ({ kind }: Item): number => SHOP.find((listing) => listing.kind 
 const chaos: Chaos = {
 	slowCalls: true,
 	exploiters: true,
+	forgedTriggers: true,
 	actions: {
 		trade: (player) => {
 			const partner = player.partner();

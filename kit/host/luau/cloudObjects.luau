@@ -2,11 +2,13 @@
 -- list, and a spec can supply it.
 
 local api = import("api")
+local withCasts = import("arguments")
 local instances = import("instances")
 local memberOf = import("members")
 local signals = import("signal")
 
-local function attach(state: any, object: any)
+-- A game's own stand-in, for which `isSupplied` is true, gets its arguments as the scripts passed them.
+local function attach(state: any, object: any, isSupplied: boolean?)
 	local results: { [any]: any } = setmetatable({}, { __mode = "kv" })
 	local function wrap(className: string, result: any): any
 		if type(result) ~= "table" then
@@ -17,7 +19,7 @@ local function attach(state: any, object: any)
 		local proxy = results[result]
 		if proxy == nil then
 			local made = instances.create(state.world, className, result.Name)
-			attach(made, result)
+			attach(made, result, isSupplied)
 			proxy, results[result] = made.proxy, made.proxy
 		end
 		return proxy
@@ -32,12 +34,13 @@ local function attach(state: any, object: any)
 		end
 		local member = memberOf(state.className, key)
 		local returnsObject = member and (member.type == "RBXScriptConnection" or api.class(member.type))
-		state.members[key] = function(_, ...: any): ...any
+		local function method(_, ...: any): ...any
 			if returnsObject then
 				return wrap(member.type, object[key](object, ...))
 			end
 			return object[key](object, ...)
 		end
+		state.members[key] = if isSupplied then method else withCasts(state.className, key, method)
 		return state.members[key]
 	end
 end

@@ -125,7 +125,7 @@ local function entranceOf(state: State, handler: Handler): Entrance?
 	if isRemote and path == `ReplicatedStorage/{state.name}` and string.find(state.name, "^Baton_") then
 		return nil
 	end
-	-- Coins and the like come in copies. Using one covers all that share its handler, and its path but for GUIDs.
+	-- Clones, such as coins, count as one target if they have the same handler, and the same path apart from any GUIDs.
 	local key = `{kind} {names.withoutGuids(path)} {if isRemote then rankAmongNamesakes(state) else handler.line}`
 	return { kind = kind, key = key, path = path, isUsed = state.isUsed == true }
 end

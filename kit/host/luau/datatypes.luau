@@ -10,6 +10,7 @@ local FILES = {
 	dateTime = { "DateTime" },
 	gui = { "Content", "Font", "Rect", "UDim", "UDim2" },
 	sequences = { "ColorSequence", "ColorSequenceKeypoint", "NumberRange", "NumberSequence", "NumberSequenceKeypoint" },
+	user = { "User" },
 	records = {
 		"Axes", "Faces", "OverlapParams", "PathWaypoint", "PhysicalProperties", "Ray", "RaycastParams", "Region3",
 		"Region3int16", "TweenInfo",

@@ -91,7 +91,7 @@ function interactions.carrierOf(instance: any): (any, any)
 	return if player and player.ClassName == "Player" then player else nil, tool
 end
 
--- A player reaches only their own tools, and everything else in the Workspace.
+-- Returns true for a tool that the player carries, or for any other instance that is in the Workspace.
 function interactions.isInReach(instance: any, player: any): boolean
 	if instance.ClassName == "Tool" then
 		return interactions.carrierOf(instance) == player or instance.Parent ~= nil and instance.Parent == player.Character
@@ -120,14 +120,24 @@ function interactions.isEvent(name: any): boolean
 	return EVENTS[name] ~= nil
 end
 
--- Lets a player chat or buy a gamepass. Throws if `value` has the wrong type for that event.
-function interactions.announce(event: string, player: any, value: any)
+-- Call this before an event is fired. If that reports the purchase of a gamepass, its player owns it from now on.
+function interactions.notePurchase(event: string, player: any, passId: any, wasPurchased: any)
+	if event == "PromptGamePassPurchaseFinished" and wasPurchased == true and states[player] and type(passId) == "number" then
+		local gamePasses = states[player].world.gamePasses
+		gamePasses[player.UserId] = gamePasses[player.UserId] or {}
+		gamePasses[player.UserId][passId] = true
+	end
+end
+
+-- Lets a player chat, or buy a gamepass unless `buys` is false. Throws if `value` has the wrong type for that event.
+function interactions.announce(event: string, player: any, value: any, buys: boolean?)
 	if type(value) ~= EVENTS[event].type then
 		api.raise(`trigger("{event}", …) needs {EVENTS[event].meaning}, a {EVENTS[event].type}, as its second argument`)
 	elseif event == "Chatted" then
 		fire(player, event, value)
 	else
-		fire(states[player].world.game:GetService("MarketplaceService"), event, player, value, true)
+		interactions.notePurchase(event, player, value, buys ~= false)
+		fire(states[player].world.game:GetService("MarketplaceService"), event, player, value, buys ~= false)
 	end
 end
 
@@ -137,7 +147,8 @@ function interactions.unusableText(instance: any): string
 end
 
 -- Lets a player use an instance, and returns at once if no honest client could. Yields while a prompt is held.
-function interactions.use(instance: any, player: any)
+-- `burstOf` returns how many more times a tool is activated.
+function interactions.use(instance: any, player: any, burstOf: ((tool: any) -> number)?)
 	if define.typeof(instance) ~= "Instance" then
 		api.raise(`trigger takes a name, a path or an instance, not {define.typeof(instance)}`)
 	elseif not interactions.isUsable(instance) then
@@ -150,10 +161,12 @@ function interactions.use(instance: any, player: any)
 		return
 	elseif instance:IsA("Tool") then
 		interactions.equip(instance)
-		-- A handler of `Equipped` may have taken the tool away.
-		if isPossible() and instance.Parent == player.Character then
-			fire(instance, "Activated")
-			tree.fire(states[instance], "Deactivated")
+		for _ = 0, if burstOf then burstOf(instance) else 0 do
+			-- A handler may have disabled the tool, or taken it away.
+			if isPossible() and instance.Parent == player.Character then
+				fire(instance, "Activated")
+				tree.fire(states[instance], "Deactivated")
+			end
 		end
 		return
 	end

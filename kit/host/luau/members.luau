@@ -1,6 +1,7 @@
 -- What a name means on a class: the API list says whether it exists, and the files in classes/ how it behaves.
 
 local api = import("api")
+local withCasts = import("arguments")
 local define = import("values/define")
 local tree = import("tree")
 
@@ -75,7 +76,7 @@ local function describe(className: string, name: string): Member?
 	local kind = if type(own) == "function" then "methods" elseif listed then listed.kind else "properties"
 	local member: Member = { kind = kind, name = name, type = if listed then listed.type else "any?" }
 	if kind == "methods" then
-		local method = own or standIn(className, name, listed)
+		local method = if own then withCasts(className, name, own) else standIn(className, name, listed)
 		function member.method(self: any, ...: any): ...any
 			return method(define.states[self] or api.raise(`Expected ':' not '.' calling member function {name}`), ...)
 		end

@@ -63,10 +63,13 @@ function signals.wrapConnection(inner: any): any
 	end)
 end
 
--- A signal of the emulated cloud, as scripts see it.
-function signals.wrap(spawn: Spawn, inner: any): any
+-- A signal of the emulated cloud, as scripts see it. `convert` gives its arguments the engine's types.
+function signals.wrap(spawn: Spawn, inner: any, convert: Callback?): any
 	return signals.from(spawn, function(callback)
-		return signals.wrapConnection(inner:Connect(callback))
+		local function converted(...: any)
+			callback(convert(...))
+		end
+		return signals.wrapConnection(inner:Connect(if convert then converted else callback))
 	end)
 end
 

@@ -24,6 +24,11 @@ local function shouldRun(state: State): boolean
 	return state ~= nil
 end
 
+local function restartArguments(time: { UnixTimestampMillis: number }, source: string, attributes: any): (any, any, any)
+	local restartTime = import("datatypes").DateTime.fromUnixTimestampMillis(time.UnixTimestampMillis)
+	return restartTime, import("values/enums").CloseReason[source], attributes
+end
+
 local function addPlace(world: any, place: { any })
 	for index, item in place do
 		local state = instances.create(world, item.className, item.name)
@@ -66,6 +71,8 @@ return function(options: any): any
 		waits = {},
 		-- The join data of players who are about to come, by user id.
 		arrivals = {},
+		-- The ids of the gamepasses that each user has bought. The servers of a cloud share one table.
+		gamePasses = {},
 		-- The scripts that run when the server starts.
 		scripts = {},
 	}
@@ -129,7 +136,7 @@ return function(options: any): any
 	world.root, world.game = root, root.proxy
 	root.members.JobId = options.jobId or ""
 	root.members.ServerRestartScheduled = if options.restartScheduled
-		then signals.wrap(world.task.spawn, options.restartScheduled)
+		then signals.wrap(world.task.spawn, options.restartScheduled, restartArguments)
 		else tree.signalOf(root, "ServerRestartScheduled")
 	-- Scripts also write `game.Players`.
 	function root.delegate(name: string): any

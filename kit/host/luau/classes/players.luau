@@ -24,9 +24,10 @@ end
 local function attach(service: State)
 	local world = service.world
 	local emulated = world.options.players
-	for _, event in { "PlayerAdded", "PlayerRemoving" } do
-		service.members[event] = signals.wrap(world.task.spawn, emulated[event])
-	end
+	service.members.PlayerAdded = signals.wrap(world.task.spawn, emulated.PlayerAdded)
+	service.members.PlayerRemoving = signals.wrap(world.task.spawn, emulated.PlayerRemoving, function(player: any, reason: string?)
+		return player, Enum.PlayerExitReason[reason or "Unknown"]
+	end)
 	service.names, service.userIds = {}, {}
 	function emulated.dress(player: any): any
 		local state = instances.create(world, "Player", player.Name, tostring(player.UserId))
@@ -88,7 +89,7 @@ local function defaultAvatar(state: State): any
 end
 Players.GetHumanoidDescriptionFromUserId, Players.GetHumanoidDescriptionFromUserIdAsync = defaultAvatar, defaultAvatar
 
-local Player = { LocaleId = "en-us", Neutral = true, CanLoadCharacterAppearance = true, Team = {} }
+local Player = { LocaleId = "en-us", Neutral = true, CanLoadCharacterAppearance = true, Team = {}, User = {} }
 
 local ANSWERS = {
 	IsInGroup = false,
@@ -106,6 +107,10 @@ for name, answer in ANSWERS do
 	Player[name] = function(): any
 		return answer
 	end
+end
+
+function Player.User.get(state: State): any
+	return import("values/user").User.fromId(state.proxy.UserId)
 end
 
 function Player.Kick(state: State, message: string?)
@@ -187,7 +192,7 @@ end
 function Humanoid.EquipTool(state: State, tool: any)
 	Humanoid.UnequipTools(state)
 	tool.Parent = state.proxy.Parent
-	tree.fire(define.states[tool], "Equipped")
+	tree.fire(define.states[tool], "Equipped", state.world.create("Mouse"))
 end
 
 function Humanoid.AddAccessory(state: State, accessory: any)

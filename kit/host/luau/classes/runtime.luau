@@ -4,6 +4,7 @@ local api = import("api")
 local define = import("values/define")
 local signals = import("signal")
 local tree = import("tree")
+local Enum = import("values/enums")
 
 type State = any
 
@@ -35,10 +36,12 @@ function DataModel.GetService(state: State, name: string): any
 end
 DataModel.FindService, DataModel.service = DataModel.GetService, DataModel.GetService
 
-function DataModel.BindToClose(state: State, callback: () -> ())
+function DataModel.BindToClose(state: State, callback: (reason: any) -> ())
 	local bind = state.world.options.bindToClose
 	if bind then
-		bind(callback)
+		bind(function(reason: string?)
+			callback(Enum.CloseReason[reason or "Unknown"])
+		end)
 	end
 end
 

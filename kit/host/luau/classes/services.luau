@@ -1,11 +1,10 @@
--- Small services. Those that would ask the real Roblox answer as for a new player who owns nothing.
+-- Small services. Those that would ask the real Roblox answer as for a new player, who owns only what they buy.
 
 local api = import("api")
 local coverage = import("coverage")
 local define = import("values/define")
 local instances = import("instances")
 local signals = import("signal")
-local stored = import("values/stored")
 local tree = import("tree")
 local Enum = import("values/enums")
 
@@ -43,7 +42,14 @@ function CollectionService.GetInstanceRemovedSignal(state: State, tag: string): 
 	return tree.signalOf(state.world.root, `Untagged {tag}`)
 end
 
-local MarketplaceService = { UserOwnsGamePassAsync = no, PlayerOwnsAsset = no, PlayerOwnsAssetAsync = no, ReceiptHandlers = {} }
+local MarketplaceService = { ReceiptHandlers = {} }
+for _, method in { "PlayerOwnsAsset", "PlayerOwnsAssetAsync", "PlayerOwnsBundle", "PlayerOwnsBundleAsync" } do
+	MarketplaceService[method] = no
+end
+function MarketplaceService.UserOwnsGamePassAsync(state: State, userId: any, passId: any): boolean
+	local bought = state.world.gamePasses[tonumber(userId)]
+	return bought ~= nil and bought[tonumber(passId)] == true
+end
 function MarketplaceService.GetUserSubscriptionStatusAsync(): { IsSubscribed: boolean, IsRenewing: boolean }
 	return { IsSubscribed = false, IsRenewing = false }
 end
@@ -62,7 +68,7 @@ function MarketplaceService.ProcessReceipt.set(state: State, decide: any)
 end
 function MarketplaceService.BindReceiptHandler(state: State, kind: any, decide: (any) -> any, products: { number }?): any
 	local handlers = state.proxy.ReceiptHandlers
-	local handler = { kind = stored.decode("Enum.ReceiptType", kind) or kind, decide = decide, products = products }
+	local handler = { kind = kind, decide = decide, products = products }
 	if handler.kind == Enum.ReceiptType.DeveloperProduct then
 		handler.decide = coverage.watchReceipts("BindReceiptHandler", decide, products)
 	end
