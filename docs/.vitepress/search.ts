@@ -36,10 +36,14 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 		// Fuzzy matching would find "callback" for "rollback".
 		fuzzy: false,
 		prefix: (term) => !term.startsWith("="),
-		boostDocument: (id, term) => {
+		boostDocument: (id, term, fields) => {
 			const address = String(id);
-			// Guides rank above generated pages and internals, which repeat the same words many times.
-			if (!term.startsWith("=")) return /\/(api\/|internals\/|reference\/|warnings\.)/.test(address) ? 0.2 : 1;
+			if (!term.startsWith("=")) {
+				// Guides rank above generated pages and internals, which repeat the same words many times.
+				if (/\/(api\/|internals\/|reference\/|warnings\.)/.test(address)) return 0.2;
+				// A page's opening introduces its subject, which sections of other pages only mention.
+				return (fields?.titles as ReadonlyArray<string> | undefined)?.length === 0 ? 1.5 : 1;
+			}
 			if (!/\/(reference\/|warnings\.)/.test(address)) return 0;
 			// Many calls name an error type, but this entry explains it.
 			if (address.endsWith("#errortype")) return 500;
