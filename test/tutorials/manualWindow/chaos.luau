@@ -71,6 +71,7 @@ end
 return {
 	slowCalls = true,
 	exploiters = true,
+	forgedTriggers = true,
 	actions = { trade = trade },
 	rules = {
 		["no pet or coin is made or lost"] = function(calm: any): string?

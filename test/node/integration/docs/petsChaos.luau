@@ -8,6 +8,7 @@ return function(trade: (player: any) -> ()): any
 	return {
 		slowCalls = true,
 		exploiters = true,
+		forgedTriggers = true,
 		actions = { trade = trade },
 		rules = {
 			["no pet is made or lost"] = function(calm: any): string?
