@@ -16,6 +16,7 @@ globals:
     TweenInfo: { any: true }
     UDim: { any: true }
     UDim2: { any: true }
+    User: { any: true }
     Vector2: { any: true }
     Vector3: { any: true }
     game: { any: true }
