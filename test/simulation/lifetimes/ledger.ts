@@ -160,8 +160,9 @@ export class Ledger {
 	public finish(last: ReadonlyMap<number, LifeData>, hasHandlers: boolean): void {
 		const tagsOf = (user: number): Tags => last.get(user)!.tags;
 		const isUnread = (user: number, id: string): boolean => {
-			const { updates, boundUpdates } = this.accounts.get(user)!.stored;
-			const isWaiting = !hasHandlers && !tagsOf(user).has(id) && [...updates, ...boundUpdates].includes(id);
+			const isBound = [...this.accounts].some(([, { stored }]) => stored.boundUpdates.includes(id));
+			const isQueued = this.accounts.get(user)!.stored.updates.includes(id);
+			const isWaiting = !hasHandlers && !tagsOf(user).has(id) && (isQueued || isBound);
 			if (isWaiting) this.verdicts.exempt(id, EXEMPTIONS.unreadUpdate);
 			return isWaiting;
 		};

@@ -1,4 +1,5 @@
-import { CLOSED, SessionTag } from "../../../src/shareWith/format";
+import { isKept } from "../../../src/record/inbox/inbox";
+import { BoundPost, CLOSED, SessionTag } from "../../../src/shareWith/format";
 import { RawRecord } from "../../../src/shareWith/rawRecord";
 import { GIFT, giftId, LifeData } from "./api";
 
@@ -18,7 +19,7 @@ export interface StoredState {
 	readonly waiting: ReadonlyArray<string>;
 	/** The driver's messages that wait for a transaction, each with its marker's key. */
 	readonly bound: ReadonlyMap<string, string>;
-	/** The messages of a `TradeAsync` that have not reached `updates` yet. */
+	/** The messages of a `TradeAsync` that are bound here or kept for others. Only a drop-in moves them on. */
 	readonly boundUpdates: ReadonlyArray<string>;
 	/** The ids that senders have chosen, and that the record remembers. */
 	readonly sendIds: ReadonlySet<string>;
@@ -60,15 +61,24 @@ function lockOf(record: RawRecord): RawRecord["Lock"] {
 	return !isOpen(record) || sessionIn(record)?.[2] === record.Lock?.Token ? record.Lock : undefined;
 }
 
+function boundUpdatesOf({ CKBound = [], Meta }: RawRecord): Array<string> {
+	const posts: Array<Partial<BoundPost>> = [...CKBound];
+	for (const message of Meta?.Inbox ?? []) {
+		const kept = isKept(message) ? (message.Value as { readonly Value: unknown }).Value : undefined;
+		if (typeIs(kept, "table")) posts.push(kept);
+	}
+	const ids = new Array<string>();
+	for (const { Updates = [] } of posts) for (const update of Updates) ids.push(idOfUpdate(update));
+	return ids;
+}
+
 export function stateOf(record: RawRecord & { readonly CKRestoreIds?: ReadonlyArray<string> } = {}): StoredState {
-	const { Data, Pending, Meta, GlobalUpdates, CKBound = [], CKSent = [], CKRestoreIds } = record;
+	const { Data, Pending, Meta, GlobalUpdates, CKSent = [], CKRestoreIds } = record;
 	const gifts = (Meta?.Inbox ?? []).filter(({ Name }) => Name === GIFT);
 	const inbox = gifts.filter(({ Tx }) => Tx === undefined).map(({ Value }) => giftId(Value));
 	const bound = gifts.filter(({ Tx }) => Tx !== undefined).map(({ Value, Tx }) => [giftId(Value), Tx!] as const);
 	const forHandler = GlobalUpdates?.[1] ?? [];
 	const updates = forHandler.map(idOfUpdate);
-	const boundUpdates = new Array<string>();
-	for (const { Updates } of CKBound) for (const update of Updates) boundUpdates.push(idOfUpdate(update));
 	const ids = [...gifts.map(({ Id }) => Id), ...(Meta?.MessageIds ?? []), ...CKSent.map(([id]) => id)];
 	return {
 		data: tagsOf(Data) !== undefined ? (Data as LifeData) : undefined,
@@ -78,7 +88,7 @@ export function stateOf(record: RawRecord & { readonly CKRestoreIds?: ReadonlyAr
 		lockedUpdates: forHandler.filter((update) => update[2] === true).map(idOfUpdate),
 		waiting: [...inbox, ...updates],
 		bound: new Map(bound),
-		boundUpdates,
+		boundUpdates: boundUpdatesOf(record),
 		sendIds: new Set(ids.mapFiltered((id) => id.match("^%d+=(.*)$")[0] as string | undefined)),
 		commit: isOpen(record) ? undefined : (Pending?.Id ?? Meta?.PendingTransaction?.Token),
 		prepared: tagsOf(Pending?.Data),
