@@ -95,7 +95,7 @@ test("nothing reruns for changes to the product, prose, new files or the list of
 
 test("FIXTURES lists every sample game in the folder test, with tests that exist", () => {
 	const { include } = JSON.parse(readFileSync(fromRoot("tsconfig.test.json"), "utf8")) as { include: Array<string> };
-	const outsideCi = ["test/economy", "test/farm", "test/liveClient", "test/remoteSamples"];
+	const outsideCi = ["test/economy", "test/farm", "test/liveClient", "test/mine", "test/remoteSamples"];
 	const known = [...include, "test/node", ...outsideCi, ...Object.keys(FIXTURES)];
 	for (const entry of readdirSync(fromRoot("test"), { withFileTypes: true }).filter((each) => each.isDirectory()))
 		assert.ok(known.includes(`test/${entry.name}`), `Add test/${entry.name} to tools/suite/releasedSelection.ts.`);
