@@ -1,3 +1,4 @@
+import { BootedGame } from "../api/host";
 import { addColonHints } from "../cloud/colonHints";
 import { World } from "../cloud/world";
 import { Calm, DataSource, Purchase, StoredData } from "./chaos";
@@ -12,6 +13,7 @@ export class CalmGame implements Calm {
 		private readonly users: Users,
 		public readonly userIds: ReadonlyArray<number>,
 		public readonly purchases: ReadonlyArray<Purchase>,
+		private readonly gamePasses: BootedGame["gamePasses"],
 	) {}
 
 	public all<T>(source: DataSource<T>): ReadonlyArray<StoredData<T>>;
@@ -35,7 +37,7 @@ export class CalmGame implements Calm {
 	public ownsPass(userId: number, passId: number): boolean {
 		if (!typeIs(userId, "number") || !typeIs(passId, "number"))
 			error("calm.ownsPass takes a user id and the id of a gamepass, both as numbers. A key is no user id.", 0);
-		return this.world.gamePasses.get(userId)?.has(passId) === true;
+		return this.gamePasses?.get(userId)?.has(passId) === true;
 	}
 
 	public same(what: string, actual: unknown, expected: unknown): string | undefined {

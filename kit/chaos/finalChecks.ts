@@ -90,12 +90,12 @@ function visit({ world, users, servers, watch }: Scene, played: ReadonlyArray<Us
 }
 
 /** Checks the rules until they all pass or `SETTLE_SECONDS` are over, and returns the broken ones. */
-function judge(scene: Scene, { server, chaos }: GameServer, played: ReadonlyArray<User>) {
+function judge(scene: Scene, { server, booted, chaos }: GameServer, played: ReadonlyArray<User>) {
 	const { world, users, story, healedRules } = scene;
 	const deadline = world.now() + SETTLE_SECONDS;
 	const userIds = played.map(({ id }) => id);
 	const purchases = users.orders.map(({ user, productId }) => ({ userId: user.id, productId }));
-	const calm = new CalmGame(world, users, userIds, purchases);
+	const calm = new CalmGame(world, users, userIds, purchases, booted.gamePasses);
 	let earlier = { at: 0, broken: [] as ReadonlyArray<Violation> };
 	for (;;) {
 		const at = world.now();

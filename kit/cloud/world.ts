@@ -59,8 +59,6 @@ export class World {
 	public readonly dataStores: DataStoreCloud;
 	public readonly services: CloudServices;
 	public readonly servers: Array<EmulatedServer<World>> = [];
-	/** The ids of the gamepasses that each user has bought, by user id. */
-	public readonly gamePasses = new Map<number, Set<number>>();
 	/** Unix seconds at the start. */
 	public readonly startTime: number;
 	/** Whose code runs right now. */

@@ -23,9 +23,10 @@ function User.fromId(id: any): any
 	return kind.make({ Id = tonumber(id), DomainType = Enum.DomainType.EXPERIENCE, DomainId = DOMAIN_ID })
 end
 
+-- A string that was made on Roblox has another format, so it is refused.
 function User.fromString(text: any): any
 	local id = string.match(tostring(text), `^experience%-{DOMAIN_ID}%-(%-?%d+)$`)
-	return User.fromId(id or api.raise("User.fromString takes a result of User:ToString"))
+	return User.fromId(id or api.missing("User.fromString", "User", "fromString")())
 end
 
 return { User = User }
