@@ -53,7 +53,7 @@ export class ForgedTriggers {
 	/** The buyer owns the pass a moment later, so another player closes the prompt too. */
 	private cancel({ user, seat, random }: Trigger, passId: number): void {
 		const { users } = this.scene;
-		const others = users.all.filter((each) => each !== user && users.whereIs(each)?.on === seat.on);
+		const others = users.othersBeside(user, seat);
 		const id = random.guid();
 		for (const each of others.isEmpty() ? [user] : [user, others[random.integer(0, others.size() - 1)]]) {
 			const at = users.whereIs(each);

@@ -69,6 +69,11 @@ export class Users {
 		return at !== undefined && at.on.server.alive && at.player.Parent !== undefined ? at : undefined;
 	}
 
+	/** Returns the users other than `user` who are on the server of `seat`. */
+	public othersBeside(user: User, { on }: Seat): Array<User> {
+		return this.all.filter((each) => each !== user && this.whereIs(each)?.on === on);
+	}
+
 	/**
 	 * Joins the server in a slot, and leaves the previous server `lag` seconds from now. As on Roblox, the join retries
 	 * the user's ungranted purchases.
