@@ -1,7 +1,6 @@
-import { Break, RuleMutant } from "./mutant";
+import { Break, NEEDS_A_LIFE, RuleMutant } from "./mutant";
 import { onMaps, replace } from "./seam";
 
-const NEEDS_A_LIFE = "it needs an operator or another deployment, as in --lifetimes";
 const HOUR = 3600;
 
 /** Replaces an exported function of the module `path`, but only for the module `user`, which imports it. */

@@ -1,8 +1,6 @@
 import { SharedRecord } from "../../src/shareWith/format";
-import { RuleMutant } from "./mutant";
+import { NEEDS_A_LIFE, RuleMutant } from "./mutant";
 import { writesRecord } from "./seam";
-
-const NEEDS_A_LIFE = "it needs an operator or another deployment, as in --lifetimes";
 
 /** Faults that pay a player twice after a restore, an overwrite or a change of API. */
 export const lifetimes: ReadonlyArray<RuleMutant> = [

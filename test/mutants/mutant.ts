@@ -22,3 +22,6 @@ export interface RuleMutant {
 	readonly isForLifetimes?: boolean;
 	readonly breaks: Break;
 }
+
+/** The `scriptedOnly` of a mutant that the search catches only with `--lifetimes`. */
+export const NEEDS_A_LIFE = "it needs an operator or another deployment, as in --lifetimes";
