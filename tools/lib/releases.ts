@@ -22,6 +22,7 @@ export const RELEASES = [
 	"7a9aabe6",
 	"d087f860",
 	"7224fc65",
+	"4a862a3c",
 ] as const;
 export type Release = (typeof RELEASES)[number];
 

@@ -6,8 +6,7 @@ import type { Records } from "../../../server/src/records.ts";
 import { runNode } from "../../../tools/lib/process.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
 
-// The released commands, flags, variables and routes. A release adds to these lists; nothing leaves them.
-// The strings of `flags` hold what 70559e7, 47c3ce2, 2e3cb52, 7bb660d2 and 7224fc65 added, in that order.
+// The commands, flags, variables and routes of the last release. One leaves these lists only with a step in Upgrading.
 
 const COMMANDS = [
 	{
@@ -17,8 +16,7 @@ const COMMANDS = [
 			"--yes --json --fresh --store=S --scope=S --key=P_{UserId} --id=x --limit=5 --per-minute=5",
 			"--at=x --from=x --column=x --out=x --audit-log=x --abandon-transaction=x --create --purge",
 			"--value-column=x --field-column=x --to=handler --undo-days=5",
-			"--as-text=x",
-			"--even-if-imported",
+			"--as-text=x --even-if-imported",
 		],
 		named: [
 			...["look", "versions", "send", "restore", "erase", "sweep", "undo", "reopen"].map(
@@ -43,9 +41,7 @@ const COMMANDS = [
 		script: "kit/cli/main.ts",
 		flags: [
 			"--seconds=1 --games=1 --first=1 --seed=1 --trace --whole",
-			"--place=x --strict",
-			"--keep-going",
-			"--compare=x",
+			"--place=x --strict --keep-going --compare=x --require-targets",
 		],
 		named: [],
 	},

@@ -63,7 +63,7 @@ export function drawDeployment(random: SeededRandom, origin: Origin, before?: De
 	const shares = library !== undefined && !origin.imports;
 	const migrates = isDriver && before !== undefined && random.chance(shares && earlier === 0 ? 0.15 : 0.4);
 	const isLastRelease = kind !== "original" && random.chance(0.2);
-	const receives = isDriver && shares && !isLastRelease && random.chance(0.6);
+	const receives = isDriver && shares && random.chance(0.6);
 	return {
 		kind,
 		isLastRelease,

@@ -1,11 +1,5 @@
-/** The only cases in which a life may break a rule. Each is a bug of the last release or of an original library, or a limit in the manual. */
+/** The only cases in which a life may break a rule. Each is a bug of an original library, or a limit in the manual. */
 export const EXEMPTIONS = {
-	// Bugs of the last release.
-	oldSteal: "the last release's Steal left a message waiting that the log had applied",
-	oldStealRead: "the last release's Steal lost a logged edit, because its read of the record had failed",
-	oldStealData: "the last release's Steal stored outdated data in a record that was free by then",
-	oldIds: "the last release forgot a send's id, when it created a record or brought back an erased one",
-
 	// Sessions.
 	originalSave: "an original library's session outlived an erasure, and saved over the next one on its server",
 	adopted: "a driver that could not reach the record resumed its own unreleased session, which lacks later changes",

@@ -9,7 +9,7 @@ import { Commits } from "./commits";
 import { Deployment } from "./deployments";
 import { EXEMPTIONS } from "./exemptions";
 import { Logs } from "./logs";
-import { isErasedSave, isOutdatedSteal, whyDropped, whyRepeated } from "./replacements";
+import { isErasedSave, whyDropped, whyRepeated } from "./replacements";
 import { Restores } from "./restores";
 import { hasMessage, stateOf, StoredState, Tags } from "./storedState";
 import { Takeovers } from "./takeovers";
@@ -233,9 +233,7 @@ export class Ledger {
 			this.verdicts.exempt(`write ${this.writes}`, EXEMPTIONS.originalSave);
 			return "erasure";
 		}
-		if (!isOutdatedSteal(write)) return "ordinary";
-		this.verdicts.exempt(`write ${this.writes}`, EXEMPTIONS.oldStealData);
-		return "rollback";
+		return "ordinary";
 	}
 
 	/** Counts the rare states that a write shows. */

@@ -21,13 +21,6 @@ function replacesUpdates({ by }: Write, kind: WriteKind): boolean {
 	return isOverwrite(kind) && by?.library === "ProfileService";
 }
 
-/** Returns true if the last release's `Steal` has found the record free, and has changed its data anyway. */
-export function isOutdatedSteal({ before, after, by }: Write): boolean {
-	const isFree = before.lock === undefined && before.commit === undefined && after.lock === undefined;
-	const isChanged = !tagsOnlyIn(before, after).isEmpty() || !tagsOnlyIn(after, before).isEmpty();
-	return by?.isLastRelease === true && by.steals === true && isFree && isChanged;
-}
-
 /**
  * Returns true if an original library removes data from a record that was erased during an earlier session on the same
  * server. It tells its sessions apart by `SessionLoadCount`, which the erasure has restarted.
@@ -63,14 +56,9 @@ export function whyRepeated(
 	const isOriginal = by.kind === "original";
 	if (replacesUpdates(write, kind) && after.updates.includes(id) && !before.updates.includes(id))
 		return EXEMPTIONS.returnedUpdate;
-	if (after.inbox.includes(id) && after.tags.has(id) && !before.tags.has(id)) {
-		if (isOriginal && isOverwrite(kind)) return EXEMPTIONS.originalOverwrite;
-		if (by.isLastRelease && by.steals === true && kind === "ordinary") return EXEMPTIONS.oldSteal;
-	}
+	const leavesWaiting = after.inbox.includes(id) && after.tags.has(id) && !before.tags.has(id);
+	if (leavesWaiting && isOriginal && isOverwrite(kind)) return EXEMPTIONS.originalOverwrite;
 	const lacksId = (state: StoredState): boolean => hasMessage(state, id) && !state.sendIds.has(id);
-	if (sender === undefined || !lacksId(after) || lacksId(before)) return undefined;
-	if (isOriginal) return EXEMPTIONS.originalIds;
-	const isFirstLoad = by.kind === "driver" && before.data === undefined && !before.hasMeta;
-	const isAfterErasure = kind !== "ordinary" && !before.sendIds.has(id);
-	return by.isLastRelease && (isFirstLoad || isAfterErasure) ? EXEMPTIONS.oldIds : undefined;
+	const forgetsId = sender !== undefined && lacksId(after) && !lacksId(before);
+	return forgetsId && isOriginal ? EXEMPTIONS.originalIds : undefined;
 }

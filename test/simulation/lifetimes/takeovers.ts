@@ -96,7 +96,6 @@ export class Takeovers {
 		if (failuresOf({ key: before.lock!.JobId, since: now - READ_SECONDS }) > 0) return EXEMPTIONS.failedLog;
 		if (by.steals !== true) return undefined;
 		const failedReads = failuresOf({ key: keyOf(user), op: "GetAsync", since: forcedAt });
-		if (failedReads >= STEAL_READS) return EXEMPTIONS.failedLog;
-		return by.isLastRelease && failedReads > 0 ? EXEMPTIONS.oldStealRead : undefined;
+		return failedReads >= STEAL_READS ? EXEMPTIONS.failedLog : undefined;
 	}
 }

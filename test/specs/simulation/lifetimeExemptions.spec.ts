@@ -31,22 +31,23 @@ export = () => {
 		same(whyIfApplied("send2"), undefined, "another message");
 	});
 
-	it("only the last release's Steal may leave a message waiting that its data includes", () => {
+	it("only an original library's overwrite may leave a message waiting that its data includes", () => {
 		const after = versionWith({ tag: true, message: true });
-		const whyOn = (isLastRelease: boolean, steals: boolean) => {
+		const whyOn = (kind: Deployment["kind"], write: "overwrite" | "ordinary") => {
 			const by: Deployment = {
-				kind: "dropIn",
+				kind,
 				library: "ProfileStore",
-				isLastRelease,
-				steals,
+				isLastRelease: kind === "dropIn",
+				steals: true,
 				version: 0,
 				options: {},
 			};
-			return whyRepeated(SEND, { user: 1, before, after, writer: "S2", by }, "ordinary");
+			return whyRepeated(SEND, { user: 1, before, after, writer: "S2", by }, write);
 		};
-		same(whyOn(true, true), EXEMPTIONS.oldSteal, "the last release's Steal");
-		same(whyOn(true, false), undefined, "its other writes");
-		same(whyOn(false, true), undefined, "today's Steal");
+		same(whyOn("original", "overwrite"), EXEMPTIONS.originalOverwrite, "the original's overwrite");
+		same(whyOn("original", "ordinary"), undefined, "its other writes");
+		same(whyOn("dropIn", "overwrite"), undefined, "the last release's overwrite");
+		same(whyOn("dropIn", "ordinary"), undefined, "the last release's Steal");
 	});
 
 	it("only an original library may remove data, and only on a server whose session was erased", () => {
