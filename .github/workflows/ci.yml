@@ -35,7 +35,7 @@ jobs:
         steps:
             - uses: actions/checkout@v7
               with:
-                  # The tests compile the earlier releases, and with CI=true they fail without them.
+                  # The tests compile the last release, and with CI=true they fail without it.
                   fetch-depth: 0
             - uses: actions/setup-node@v7
               with:

@@ -51,7 +51,7 @@ jobs:
         steps:
             - uses: actions/checkout@v7
               with:
-                  # The tests, the mutants and --growth need the builds of the earlier releases.
+                  # The tests, the mutants and --growth need the build of the last release.
                   fetch-depth: 0
             - uses: actions/setup-node@v7
               with:

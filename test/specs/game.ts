@@ -1,4 +1,4 @@
-import { DataDriver } from "../../src";
+import * as today from "../../src";
 import { Kernel } from "../../src/driver/kernel";
 import { DriverOptions, LoadOptions } from "../../src/driver/options";
 import { BatonError } from "../../src/errors";
@@ -11,7 +11,7 @@ import { simulate } from "../../kit/cloud/simulate";
 import { TraceCall, TraceFilter } from "../../kit/cloud/trace";
 import { World, WorldOptions } from "../../kit/cloud/world";
 import { holds } from "./assertions";
-import { Release, released } from "./releases/builds";
+import { Build, released } from "./releases/builds";
 
 /** The default player data of the specs. */
 export interface Coins {
@@ -31,8 +31,8 @@ export interface GameOptions<T extends object = Coins> {
 	readonly server?: ServerOptions;
 	/** An existing server on which to create this driver. */
 	readonly on?: Server;
-	/** Runs the real build of this earlier release in place of today's. */
-	readonly release?: Release;
+	/** Default: today's. */
+	readonly build?: Build;
 }
 
 /** How a join ended. */
@@ -66,17 +66,18 @@ export interface Started<T> {
  */
 export class Game<T extends object = Coins> {
 	public readonly server: Server;
-	public readonly driver: DataDriver<T>;
+	public readonly driver: today.DataDriver<T>;
 	/** The events of `onReady` and `onLoadFailed` so far. */
 	public readonly ready = new Array<{ readonly player: Player; readonly profile: Profile<T> }>();
 	public readonly failed = new Array<{ readonly player: Player; readonly cause: BatonError }>();
-	private readonly earlier?: Release;
+	/** The package that this server runs. */
+	public readonly baton: typeof today;
 
 	public constructor(
 		public readonly world: World,
 		options: GameOptions<T> = {},
 	) {
-		this.earlier = options.release;
+		this.baton = options.build === "released" ? released() : today;
 		this.server = options.on ?? world.startServer(options.server);
 		this.driver = this.run(() => this.newDriver(options.driver));
 		this.driver.onReady.connect((player, profile) => this.ready.push({ player, profile }));
@@ -91,14 +92,14 @@ export class Game<T extends object = Coins> {
 
 	/** Creates another driver called `name` on the same server, without attaching it. */
 	public another(name: string): Game<T> {
-		return new Game<T>(this.world, { on: this.server, release: this.earlier, driver: { name } });
+		const build = this.baton === today ? "today" : "released";
+		return new Game<T>(this.world, { on: this.server, build, driver: { name } });
 	}
 
 	/** Creates another driver. Call this on the server. */
-	public newDriver(options: Partial<DriverOptions<T>> = {}): DataDriver<T> {
+	public newDriver(options: Partial<DriverOptions<T>> = {}): today.DataDriver<T> {
 		const defaults = { coins: 0 } as object as T;
-		const Driver = this.earlier === undefined ? DataDriver : released(this.earlier).DataDriver;
-		return new Driver<T>({ name: STORE, defaults, platform: this.server.platform, ...options });
+		return new this.baton.DataDriver<T>({ name: STORE, defaults, platform: this.server.platform, ...options });
 	}
 
 	public run<R>(body: () => R): R {

@@ -5,7 +5,7 @@ export const NO_HOST = "this spec needs the Node host";
 const REASONS: ReadonlyArray<readonly [pattern: string, reason: string]> = [
 	[NO_HOST, "needs the Node host"],
 	["A Cloud works only in specs", "needs the Node host"],
-	["release %x+ is missing", "needs a release that is not in this place"],
+	["the last release is missing", "needs the last release"],
 ];
 
 /**

@@ -1,7 +1,6 @@
 import type { Grown, Timed } from "../../bench/growth/figures.js";
 import { runLuauProgram } from "../../kit/host/runProgram.js";
-import { StepFailure } from "../lib/failure.ts";
-import { compileReleases, lackOf, LAST_RELEASE } from "../lib/releases.ts";
+import { LAST_RELEASE, requireLastRelease } from "../lib/releases.ts";
 import { note, step } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
@@ -72,8 +71,7 @@ export function judgeOddItems(rows: ReadonlyArray<Timed>): Measured {
 
 /** Times the operations of `bench/growth` at two sizes, its calls beside the last release, and its unusual items. */
 export async function benchGrowth(): Promise<{ growth: Measured; comparison: Measured; oddItems: Measured }> {
-	const [missing] = await compileReleases([LAST_RELEASE]);
-	if (missing !== undefined) throw new StepFailure(`--growth needs the last release, and ${lackOf(missing)}`);
+	await requireLastRelease("--growth");
 	const places = [await makeTestPlace()];
 	const folder = fromRoot("tools", "host", "luau");
 	const [grown, compared, scanned]: [Array<Grown>, Array<Timed>, Array<Timed>] = [[], [], []];

@@ -4,7 +4,7 @@ import { StepFailure, textOf } from "../lib/failure.ts";
 import { runProgram } from "../lib/process.ts";
 import { note, print, step } from "../lib/report.ts";
 import { filesBelow, fromRoot } from "../lib/root.ts";
-import { makeSpecPlace, moduleOf, sourceOf } from "../lib/testPlace.ts";
+import { makeCompleteSpecPlace, moduleOf, sourceOf } from "../lib/testPlace.ts";
 import { readArguments } from "../lib/usage.ts";
 import { huntBuilds, type Hunts, isCoreRule } from "../mutate/huntBuilds.ts";
 import { huntFile, type Judged } from "../mutate/huntFile.ts";
@@ -72,7 +72,7 @@ async function breakBuilds(numbers: ReadonlyArray<string>): Promise<boolean> {
 		: all.filter(({ rules }) => isNamed || rules.some(isCoreRule));
 	if (mutants.length === 0) throw new StepFailure(`--lifetimes has no broken build of rule ${numbers.join(" or ")}.`);
 	const hunted = mutants.filter(({ scriptedOnly }) => isNamed || scriptedOnly === undefined);
-	const place = await makeSpecPlace();
+	const place = await makeCompleteSpecPlace();
 	const caughtIn = (hunts: Hunts): number =>
 		hunted.filter(({ name }) => hunts[name]?.alarm !== undefined && hunts[name].isFalse !== true).length;
 	const hunts = await step("hunt", (progress) =>
@@ -94,7 +94,7 @@ async function breakBuilds(numbers: ReadonlyArray<string>): Promise<boolean> {
 /** Answers whether every mutant was caught. */
 async function breakRules(numbers: ReadonlyArray<string>): Promise<boolean> {
 	const mutants = await mutantsOf(numbers);
-	const place = await makeSpecPlace();
+	const place = await makeCompleteSpecPlace();
 	const specs = specFiles().map((file) => ({ path: moduleOf(file), text: readFileSync(fromRoot(file), "utf8") }));
 	const verdicts = await step("hunt", (progress) => {
 		let done = 0;
@@ -127,7 +127,7 @@ async function breakFiles(words: ReadonlyArray<string>): Promise<void> {
 		if (words.length > 0) throw new StepFailure(`No path in src/ contains "${words.join('" or "')}".`);
 		return print(`Nothing to mutate: no code in src/ differs from ${values.changed}.`);
 	}
-	const place = await makeSpecPlace();
+	const place = await makeCompleteSpecPlace();
 	const specs = specFiles().map(moduleOf);
 	const seeds = values.search === true ? seedsOr(SEEDS.file) : undefined;
 	const judged: Array<Judged> = [];

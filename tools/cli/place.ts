@@ -4,7 +4,7 @@ import { textOf } from "../lib/failure.ts";
 import { makeLivePlace } from "../lib/livePlace.ts";
 import { note, print } from "../lib/report.ts";
 import { root } from "../lib/root.ts";
-import { makeSpecPlace } from "../lib/testPlace.ts";
+import { makeCompleteSpecPlace } from "../lib/testPlace.ts";
 
 // `npm run place` builds the test place for Roblox Studio, `npm run place -- example` the example game's, and
 // `npm run place -- live` the one that checks Baton on the real services.
@@ -21,7 +21,7 @@ try {
   2. File > Experience Settings > Security: turn on "Enable Studio Access to API Services".
 Press Play. After five minutes the report is on the screen and in the output.`);
 	} else {
-		const place = relative(root, await makeSpecPlace());
+		const place = relative(root, await makeCompleteSpecPlace());
 		print(`Open ${place} in Roblox Studio and press Play: the specs run and print a summary.`);
 	}
 } catch (error) {

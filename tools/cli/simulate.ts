@@ -3,8 +3,8 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import type { OrdersReport, SeedReport } from "../host/protocol.ts";
-import { StepFailure, textOf } from "../lib/failure.ts";
-import { compileReleases, lackOf, LAST_RELEASE } from "../lib/releases.ts";
+import { textOf } from "../lib/failure.ts";
+import { requireLastRelease } from "../lib/releases.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { placeOfCommit } from "../simulate/commitPlace.ts";
@@ -158,8 +158,7 @@ async function main(): Promise<boolean> {
 			games: fleet === true ? ["fleet"] : game !== undefined ? [game] : DEFAULT_GAMES,
 		});
 	}
-	if (lifetimes === true && (await compileReleases([LAST_RELEASE])).length > 0)
-		throw new StepFailure(`--lifetimes plays the last release too, and ${lackOf(LAST_RELEASE)}`);
+	if (lifetimes === true) await requireLastRelease("--lifetimes");
 	const place = await makeTestPlace();
 	// A seed by itself leaves some games out, so a failure's command has to select its game.
 	const isSide = game !== undefined && game !== "main";

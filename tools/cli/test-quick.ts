@@ -1,6 +1,6 @@
 import { checkChangedToolTypes, checkFormat, lintChanged } from "../lib/checks.ts";
 import { note, print, printFailures } from "../lib/report.ts";
-import { makePlaceWithReleases } from "../lib/testPlace.ts";
+import { makeSpecPlace } from "../lib/testPlace.ts";
 import { finish } from "../suite/finish.ts";
 import { checkAreas, unmarkedLines } from "../suite/leftOut.ts";
 import { checkSpecs, selectionOf } from "../suite/specs.ts";
@@ -13,8 +13,7 @@ const tally = new Tally({ onFailures: printFailures });
 
 /** Compiling the place checks the types of all that becomes Luau. */
 async function specLane(): Promise<void> {
-	const { place, missing } = await makePlaceWithReleases();
-	const results = await checkSpecs(tally, place, missing, selection);
+	const results = await checkSpecs(tally, await makeSpecPlace(), selection);
 	if (selection.words.length === 0) checkAreas(tally, results);
 	for (const line of unmarkedLines(results)) note(line);
 }

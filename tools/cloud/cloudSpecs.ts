@@ -99,7 +99,7 @@ export async function runCloudSpecs(
 /** Prints the failures and the totals, and sets the exit code. */
 export function printTotals({ passed, skipped, failures }: Totals): void {
 	printFailures(failures);
-	if (skipped > 0) print("The skipped specs need the Node host or an older release. npm run test:all runs them.");
+	if (skipped > 0) print("The skipped specs need the Node host. npm run test:all runs them.");
 	print(`${passed} passed, ${failures.length} failed${skipped > 0 ? `, ${skipped} skipped` : ""}`);
 	if (failures.length > 0) process.exitCode = 1;
 }

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { copyFolder } from "../../kit/host/copyFolder.js";
 import { buildOnce } from "./buildOnce.ts";
 import { compile } from "./compile.ts";
@@ -8,40 +8,21 @@ import { runProgram } from "./process.ts";
 import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
-/** The commits of the earlier releases, oldest first. */
-export const RELEASES = [
-	"0c1bb75",
-	"70559e7",
-	"47c3ce2",
-	"2e3cb52",
-	"7bb660d2",
-	"5aea8c09",
-	"eb18529c",
-	"8bfe55f8",
-	"6453bb3d",
-	"7a9aabe6",
-	"d087f860",
-	"7224fc65",
-	"4a862a3c",
-] as const;
-export type Release = (typeof RELEASES)[number];
+/** The commit of the last release. */
+export const LAST_RELEASE = "4a862a3c";
 
-export const LAST_RELEASE: Release = RELEASES.at(-1)!;
+/** Why a comparison with the last release cannot run. */
+export const RELEASE_MISSING = "the last release is missing. Clone the whole history, or run: git fetch --unshallow";
 
-/** Whether the git history has a release: a shallow clone may not, and a ZIP download has no history. */
-export async function isInHistory(release: Release): Promise<boolean> {
-	const found = await runProgram("git", ["cat-file", "-e", `${release}^{commit}`]).catch(() => undefined);
+/** Whether the git history has the last release: a shallow clone may not, and a ZIP download has no history. */
+export async function hasLastRelease(): Promise<boolean> {
+	const found = await runProgram("git", ["cat-file", "-e", `${LAST_RELEASE}^{commit}`]).catch(() => undefined);
 	return found?.code === 0;
 }
 
-/** Why a comparison cannot run. */
-export function lackOf(release: Release): string {
-	return `release ${release} is missing. Clone the whole history, or run: git fetch --unshallow`;
-}
-
-/** The release that a text misses, in the words of {@link lackOf} or of `test/specs/releases/builds.ts`. */
-export function lackedIn(text: string): Release | undefined {
-	return RELEASES.find((release) => text.includes(`release ${release} is missing`));
+/** Whether a text is {@link RELEASE_MISSING}, or has the error of `test/specs/releases/builds.ts`. */
+export function lacksRelease(text: string): boolean {
+	return text.includes("the last release is missing");
 }
 
 /** Writes these paths of a commit into `folder`, from the repository's history. */
@@ -67,39 +48,43 @@ export async function compileTestsOf(commit: string, folder: string, include?: R
 	await compile(commit, ["-p", settings, "--type", "game", "--rojo", project, "-i", join(folder, "include")]);
 }
 
-/** The compiled package of a release. The test place includes it if it is there. */
-export function releaseBuild(release: Release): string {
-	return fromRoot("build", "earlier", release);
-}
+/** The folders that have held the library and the admin tools. */
+const SOURCES = ["src", "admin", "desk"];
 
 /** Only the Luau is played, and the rest takes a quarter of the time. */
-const ONLY_LUAU = {
-	extends: "./tsconfig.json",
-	compilerOptions: { declaration: false, incremental: false, tsBuildInfoFile: null },
-};
+const ONLY_LUAU = { declaration: false, incremental: false, tsBuildInfoFile: null };
 
-function compileRelease(release: Release): Promise<void> {
-	return buildOnce(releaseBuild(release), async (folder, output) => {
-		await checkOut(release, ["src", "package.json", "tsconfig.json", "default.project.json"], folder);
-		for (const name of ["compiler-types", "types", "services", "t"]) {
-			const path = join("node_modules", "@rbxts", name);
-			copyFolder(fromRoot(path), join(folder, path));
-		}
-		const settings = join(folder, "tsconfig.luau.json");
-		writeFileSync(settings, JSON.stringify(ONLY_LUAU));
-		await compile(`release ${release}`, ["-p", settings, "--type", "package"]);
-		copyFolder(join(folder, "out"), output);
-	});
-}
-
-export function unbuiltReleases(releases: ReadonlyArray<Release> = RELEASES): ReadonlyArray<Release> {
-	return releases.filter((release) => !existsSync(releaseBuild(release)));
-}
-
-/** Compiles each earlier release that the history has, once for a checkout. Answers those that have no build. */
-export async function compileReleases(releases?: ReadonlyArray<Release>): Promise<ReadonlyArray<Release>> {
-	for (const release of unbuiltReleases(releases)) {
-		if (await isInHistory(release)) await step(`compile release ${release}`, () => compileRelease(release));
+/** Compiles the library of a commit into `output/src`, and its admin tools beside it. Works in `folder`. */
+export async function compileBuildOf(commit: string, folder: string, output: string): Promise<void> {
+	await checkOut(commit, ["."], folder);
+	for (const name of ["compiler-types", "types", "services", "t"]) {
+		const path = join("node_modules", "@rbxts", name);
+		copyFolder(fromRoot(path), join(folder, path));
 	}
-	return unbuiltReleases(releases);
+	const include = SOURCES.filter((path) => existsSync(join(folder, path)));
+	// The output mirrors the roots' common parent. With `include` among them that is the top folder, even for `src` alone.
+	const roots = { rootDir: null, rootDirs: [...include, "include"] };
+	const settings = join(folder, "tsconfig.luau.json");
+	const compilerOptions = { ...roots, ...ONLY_LUAU };
+	writeFileSync(settings, JSON.stringify({ extends: "./tsconfig.json", compilerOptions, include }));
+	await compile(commit, ["-p", settings, "--type", "package"]);
+	copyFolder(join(folder, "out"), output);
+}
+
+/** Compiles the last release for the test place, once for a checkout. Returns false if the git history lacks it. */
+export async function compileLastRelease(): Promise<boolean> {
+	const build = fromRoot("build", "released", LAST_RELEASE);
+	if (existsSync(build)) return true;
+	if (!(await hasLastRelease())) return false;
+	// Specs take the only build that the place has, so that of the release before must go.
+	rmSync(dirname(build), { recursive: true, force: true });
+	await step("compile the last release", () =>
+		buildOnce(build, (folder, output) => compileBuildOf(LAST_RELEASE, folder, output)),
+	);
+	return true;
+}
+
+/** Like {@link compileLastRelease}, but throws if it is missing. `command` names what needs it. */
+export async function requireLastRelease(command: string): Promise<void> {
+	if (!(await compileLastRelease())) throw new StepFailure(`${command} cannot run, because ${RELEASE_MISSING}`);
 }

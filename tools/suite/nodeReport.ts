@@ -2,7 +2,7 @@ import { relative } from "node:path";
 import type { TestEvent } from "node:test/reporters";
 import { stripVTControlCharacters } from "node:util";
 import { textOf } from "../lib/failure.ts";
-import { lackedIn } from "../lib/releases.ts";
+import { lacksRelease } from "../lib/releases.ts";
 import { note, skip } from "../lib/report.ts";
 import { root } from "../lib/root.ts";
 import type { Tally } from "./tally.ts";
@@ -21,8 +21,7 @@ function messageOf({ cause, message }: Error): string {
 }
 
 function countSkip(tally: Tally, name: string, reason: string | boolean): void {
-	const release = lackedIn(String(reason));
-	if (release !== undefined) return tally.lack(release, name);
+	if (lacksRelease(String(reason))) return tally.lack(name);
 	tally.skipped += 1;
 	skip(name, typeof reason === "string" ? reason : "it cannot run on this computer");
 }

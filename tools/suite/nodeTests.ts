@@ -11,8 +11,8 @@ import { usesBuilds } from "./testFiles.ts";
 interface NodeOptions {
 	/** Whether to print each test with its duration and output. */
 	readonly listsTests?: boolean;
-	/** For the files listed here, runs only the tests whose title contains that text, in any case. */
-	readonly titles?: Readonly<Record<string, string | undefined>>;
+	/** Runs only the tests whose title contains this text, in any case. */
+	readonly title?: string;
 	/** The time after which a file's process is ended, and the file fails. */
 	readonly timeoutSeconds?: number;
 }
@@ -24,7 +24,7 @@ const TIMEOUT_SECONDS = 30 * 60;
 async function runFiles(
 	tally: Tally,
 	files: ReadonlyArray<string>,
-	{ listsTests = false, titles = {}, timeoutSeconds = TIMEOUT_SECONDS }: NodeOptions,
+	{ listsTests = false, title, timeoutSeconds = TIMEOUT_SECONDS }: NodeOptions,
 	progress: (text: string) => void,
 ): Promise<boolean> {
 	const paths = files.map((file) => resolve(root, file));
@@ -32,7 +32,7 @@ async function runFiles(
 	// Node 24 applies the option `timeout` to each test, so it never ends a file with an open handle or a blocked
 	// thread. A signal does, but it covers a whole run, so each file gets its own run.
 	await pLimit(files.some(usesBuilds) ? 1 : 2).map(files, async (file) => {
-		const literal = titles[file]?.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+		const literal = title?.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 		const testNamePatterns = literal === undefined ? undefined : new RegExp(literal, "i");
 		const started = performance.now();
 		const signal = AbortSignal.timeout(timeoutSeconds * 1000);

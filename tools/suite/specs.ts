@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import type { SpecResult } from "../../kit/host/protocol.js";
 import { runSpecs, type SpecFailure } from "../host/runSpecs.ts";
-import { lackedIn, type Release } from "../lib/releases.ts";
+import { lacksRelease } from "../lib/releases.ts";
 import { note, step } from "../lib/report.ts";
 import { sourceOf } from "../lib/testPlace.ts";
 import type { Tally } from "./tally.ts";
@@ -19,10 +19,6 @@ export interface Selection {
 	readonly isOptimized: boolean;
 	/** The file of `tools/host/luau` that chooses specs to leave out. */
 	readonly leavesOut?: string;
-	/** Receives each spec that lacks the build of a release. Such a spec then counts neither as skipped nor as failed. */
-	readonly defer?: (name: string, release: Release, file: string) => void;
-	/** The names that `defer` received in the preceding run. */
-	readonly deferred?: ReadonlyArray<string>;
 }
 
 const TIMES = "--times";
@@ -45,23 +41,19 @@ export function selectionOf(args: ReadonlyArray<string>): Selection {
 	return { words, tellsTimes: args.includes(TIMES), isOptimized: args.includes(OPTIMIZE) };
 }
 
-/** Runs the specs of a place that lacks the builds of the `missing` releases, and counts them. */
+/** Runs the specs of a place, and counts them. */
 export async function checkSpecs(
 	tally: Tally,
 	place: string,
-	missing: ReadonlyArray<Release>,
-	{ words, isOptimized, leavesOut, defer, deferred }: Selection,
+	{ words, isOptimized, leavesOut }: Selection,
 ): Promise<Results> {
 	const results = new Map<string, ReadonlyArray<SpecResult>>();
 	let hasFailed = false;
 	const onFailure = (failure: SpecFailure): void => {
 		// A spec ends where it asks for a build that is not there. So it needs no mark, and cannot pass without it.
-		const release = lackedIn(failure.message);
-		if (release === undefined || !missing.includes(release)) {
-			hasFailed = true;
-			tally.fail({ ...failure, path: sourceOf(failure.path) });
-		} else if (defer !== undefined) defer(failure.name, release, sourceOf(failure.path));
-		else tally.lack(release, sourceOf(failure.path));
+		if (lacksRelease(failure.message)) return tally.lack(sourceOf(failure.path));
+		hasFailed = true;
+		tally.fail({ ...failure, path: sourceOf(failure.path) });
 	};
 	const run = await step(
 		"specs",
@@ -71,7 +63,6 @@ export async function checkSpecs(
 				accepts: (path) => matchesWords(sourceOf(path), words),
 				isOptimized,
 				leavesOut,
-				deferred,
 				onFailure,
 				...specLimits(),
 				onLog: (text, isWarning) => {

@@ -1,16 +1,12 @@
 import { textOf } from "../lib/failure.ts";
-import { lackOf, type Release, RELEASES } from "../lib/releases.ts";
+import { RELEASE_MISSING } from "../lib/releases.ts";
 import { type Failure, step } from "../lib/report.ts";
 
-/** A comparison with an earlier release that could not run. */
-interface Lack {
-	readonly release: Release;
-	readonly title: string;
-}
+const COMPARISONS = "comparisons with the last release";
 
 interface TallyOptions {
-	/** Whether a comparison that lacks its release is a failure. */
-	readonly needsReleases?: boolean;
+	/** Whether a comparison that lacks the last release is a failure. */
+	readonly needsRelease?: boolean;
 	/** Called as soon as something fails. */
 	readonly onFailures?: (failures: ReadonlyArray<Failure>) => void;
 }
@@ -23,12 +19,13 @@ export class Tally {
 	/** The real seconds that each test file took, by its path. */
 	private readonly times = new Map<string, number>();
 	private readonly failed: Array<Failure> = [];
-	private readonly lacks: Array<Lack> = [];
-	private readonly needsReleases: boolean;
+	/** The titles of the comparisons with the last release that could not run. */
+	private readonly lacks: Array<string> = [];
+	private readonly needsRelease: boolean;
 	private readonly onFailures: TallyOptions["onFailures"];
 
-	public constructor({ needsReleases = process.env.CI === "true", onFailures }: TallyOptions) {
-		this.needsReleases = needsReleases;
+	public constructor({ needsRelease = process.env.CI === "true", onFailures }: TallyOptions) {
+		this.needsRelease = needsRelease;
 		this.onFailures = onFailures;
 	}
 
@@ -37,9 +34,9 @@ export class Tally {
 		this.onFailures?.(failures);
 	}
 
-	/** Notes a comparison that did not run, because its release is not there. */
-	public lack(release: Release, title: string): void {
-		this.lacks.push({ release, title });
+	/** Notes a comparison that did not run, because the last release is not there. */
+	public lack(title: string): void {
+		this.lacks.push(title);
 	}
 
 	public addTime(file: string, seconds: number): void {
@@ -72,37 +69,26 @@ export class Tally {
 	}
 
 	public failures(): ReadonlyArray<Failure> {
-		if (!this.needsReleases) return this.failed;
-		const lacks = this.lacksByRelease().map(({ release, titles }) => ({
-			path: "",
-			name: `comparisons with ${release}`,
-			message: [`${lackOf(release)}. With CI=true these may not be skipped:`, ...titles].join("\n  "),
-			trace: "",
-		}));
-		return [...this.failed, ...lacks];
+		if (!this.needsRelease || this.lacks.length === 0) return this.failed;
+		const message = [`${RELEASE_MISSING}. With CI=true these may not be skipped:`, ...this.lackedTitles()];
+		return [...this.failed, { path: "", name: COMPARISONS, message: message.join("\n  "), trace: "" }];
 	}
 
 	/** The lines that end a run: the skipped comparisons, then the counts. */
 	public summary(): ReadonlyArray<string> {
-		const lacks = this.needsReleases ? [] : this.lacksByRelease();
-		const lines = lacks.flatMap(({ release, titles }) => [
-			`- comparisons with ${release}: skipped, ${lackOf(release)}`,
-			...titles.map((title) => `    ${title}`),
-		]);
-		const skipped = this.skipped + (this.needsReleases ? 0 : this.lacks.length);
+		const lacks = this.needsRelease ? 0 : this.lacks.length;
+		const titles = this.lackedTitles().map((title) => `    ${title}`);
+		const lines = lacks === 0 ? [] : [`- ${COMPARISONS}: skipped, ${RELEASE_MISSING}`, ...titles];
+		const skipped = this.skipped + lacks;
 		const counts = `${this.passed} passed, ${this.failures().length} failed`;
 		return [...lines, skipped === 0 ? counts : `${counts}, ${skipped} skipped`];
 	}
 
 	/** The specs of one file have one title, which is told once. */
-	private lacksByRelease(): ReadonlyArray<{ release: Release; titles: ReadonlyArray<string> }> {
-		return RELEASES.flatMap((release) => {
-			const all = this.lacks.filter((lack) => lack.release === release).map(({ title }) => title);
-			const titles = [...new Set(all)].sort().map((title) => {
-				const count = all.filter((each) => each === title).length;
-				return count === 1 ? title : `${title} (${count} specs)`;
-			});
-			return titles.length === 0 ? [] : [{ release, titles }];
+	private lackedTitles(): ReadonlyArray<string> {
+		return [...new Set(this.lacks)].sort().map((title) => {
+			const count = this.lacks.filter((each) => each === title).length;
+			return count === 1 ? title : `${title} (${count} specs)`;
 		});
 	}
 }

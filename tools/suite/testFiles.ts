@@ -1,6 +1,10 @@
-import { LAST_RELEASE } from "../lib/releases.ts";
 import { filesBelow, fromRoot } from "../lib/root.ts";
-import type { Scope } from "./scope.ts";
+
+/**
+ * The tests of `npm test`, of `npm run test:rest` and of `npm run test:all`. The first two have no test in common.
+ * Only the third plays all fixed seeds.
+ */
+export type Scope = "short" | "rest" | "all";
 
 /** These tests need Chromium or other package managers, or take too long for CI. They run only by name, or through their own commands. */
 const BY_NAME_ONLY = /^test\/node\/(browser|chaos|install)\//;
@@ -8,11 +12,6 @@ const BY_NAME_ONLY = /^test\/node\/(browser|chaos|install)\//;
 /** Whether a test file writes to the shared build folders, and so cannot run beside another such file. */
 export function usesBuilds(file: string): boolean {
 	return file.startsWith("test/node/integration/") || BY_NAME_ONLY.test(file);
-}
-
-/** Whether an integration test works on copies, and so can run beside the others once the builds are current. */
-export function onlyReadsBuilds(file: string): boolean {
-	return file === "test/node/integration/releases/releasedSpecs.long.test.ts";
 }
 
 /** Whether a path contains every word, in any case. A word can also be a path that starts with `./`, or an absolute one. */
@@ -30,11 +29,6 @@ export function nodeFilesOf(scope: Scope): Array<string> {
 	return filesBelow("test/node", ".test.ts").filter(
 		(file) => !BY_NAME_ONLY.test(file) && (scope === "all" || scope === scopeOf(file)),
 	);
-}
-
-/** Returns the files of which a scope runs only some tests, each with a part of those tests' titles. */
-export function titlesOf(scope: Scope): Record<string, string> {
-	return scope === "rest" ? { "test/node/integration/games/releasedExamples.long.test.ts": LAST_RELEASE } : {};
 }
 
 /** Returns the spec files and the Node test files whose path contains every word. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { type Finished, runNode } from "../../../tools/lib/process.ts";
-import { lackOf } from "../../../tools/lib/releases.ts";
+import { RELEASE_MISSING } from "../../../tools/lib/releases.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
 import { filesMatching, nodeFilesOf } from "../../../tools/suite/testFiles.ts";
 import { tempFolder } from "../support/tempFolder.ts";
@@ -43,7 +43,7 @@ for (const [what, source, expected] of [
 	["has no test", "", /no test ran/],
 	["fails after each test", `afterEach(() => { throw new Error("in a " + "hook"); }); ${PASSES}`, /in a hook/],
 	["fails after all tests", `after(() => { throw new Error("in a " + "hook"); }); ${PASSES}`, /in a hook/],
-	["lacks a release in CI", `test("a", (t) => t.skip("${lackOf("70559e7")}"));`, /may not be skipped/],
+	["lacks the last release in CI", `test("a", (t) => t.skip("${RELEASE_MISSING}"));`, /may not be skipped/],
 	[
 		"has a failing step",
 		`import { StepFailure } from ${urlOf("tools/lib/failure.ts")};

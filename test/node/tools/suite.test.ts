@@ -1,10 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { SpecResult } from "../../../kit/host/protocol.js";
-import { lackedIn, lackOf, LAST_RELEASE } from "../../../tools/lib/releases.ts";
+import { lacksRelease, RELEASE_MISSING } from "../../../tools/lib/releases.ts";
 import { emptyAreas } from "../../../tools/suite/leftOut.ts";
 import { Tally } from "../../../tools/suite/tally.ts";
-import { nodeFilesOf, titlesOf } from "../../../tools/suite/testFiles.ts";
 import { describing, runFixture } from "../support/fixture.ts";
 
 const SPECS = describing(`
@@ -35,19 +34,18 @@ test("the quick run leaves out marked specs, and all cases of a long loop but th
 	assert.deepEqual(emptyAreas(results), ["slow"]);
 });
 
-test("test:rest runs exactly the specs that npm test omitted or deferred", async () => {
+test("test:rest runs exactly the specs that npm test omitted", async () => {
 	const ran: Array<string> = [];
 	await runFixture(
 		{ "mixed.spec.luau": SPECS },
 		{
 			leavesOut: "rest",
-			deferred: ["mixed fixture few 1", "mixed fixture few 3"],
 			onResults: (_, all) =>
 				ran.push(...all.filter(({ status }) => status !== "leftOut").map(({ name }) => name)),
 		},
 	);
 	const cases = [1, 2, 3, 5, 6, 7].map((index) => `case ${index}`);
-	const expected = ["marked [long]", "all [long] inside", ...cases, "few 1", "few 3"];
+	const expected = ["marked [long]", "all [long] inside", ...cases];
 	assert.deepEqual(
 		ran,
 		expected.map((name) => `mixed fixture ${name}`),
@@ -73,13 +71,6 @@ test("test:rest plays the first 15 fixed seeds of a file, except those of npm te
 		ran.map((name) => Number(/\d+/.exec(name))),
 		[4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15],
 	);
-});
-
-test("test:rest runs only the last release's example, and test:all runs every one", () => {
-	const [file, title] = Object.entries(titlesOf("rest"))[0]!;
-	assert.ok(nodeFilesOf("rest").includes(file));
-	assert.equal(title, LAST_RELEASE);
-	assert.deepEqual(titlesOf("all"), {});
 });
 
 test("--optimize inlines functions whatever a file's first line is, and keeps line numbers", async () => {
@@ -126,21 +117,21 @@ test("a failure is reported before the next module runs", async () => {
 	assert.deepEqual(events, ["run", "failure", "run", "failure"]);
 });
 
-function lacking(needsReleases: boolean): Tally {
-	const tally = new Tally({ needsReleases });
-	for (const title of ["a.spec.ts", "example", "a.spec.ts"]) tally.lack("70559e7", title);
+function lacking(needsRelease: boolean): Tally {
+	const tally = new Tally({ needsRelease });
+	for (const title of ["a.spec.ts", "example", "a.spec.ts"]) tally.lack(title);
 	return tally;
 }
 
-test("a comparison without its release is named and does not count as passed; in CI it fails", () => {
+test("a comparison without the last release is named and does not count as passed; in CI it fails", () => {
 	assert.deepEqual(lacking(false).failures(), []);
 	assert.deepEqual(lacking(false).summary().slice(1), [
 		"    a.spec.ts (2 specs)",
 		"    example",
 		"0 passed, 0 failed, 3 skipped",
 	]);
-	assert.match(lacking(true).failures()[0]!.message, /70559e7 is missing.*a\.spec\.ts.*example/s);
+	assert.match(lacking(true).failures()[0]!.message, /the last release is missing.*a\.spec\.ts.*example/s);
 	assert.deepEqual(lacking(true).summary(), ["0 passed, 1 failed"]);
-	assert.equal(lackedIn(lackOf("47c3ce2")), "47c3ce2");
-	assert.equal(lackedIn("a patch of 70559e7 is misread"), undefined);
+	assert.equal(lacksRelease(RELEASE_MISSING), true);
+	assert.equal(lacksRelease("a patch of the last release is misread"), false);
 });

@@ -5,14 +5,12 @@ import * as Current from "../../../src";
 import { create as profileService } from "../../../src/dropIn/profileService";
 import { create as profileStore } from "../../../src/dropIn/profileStore";
 import { Platform } from "../../../src/platform/platform";
-import { released, releasedModule, RELEASES } from "../../specs/releases/builds";
+import { released, releasedDropIn } from "../../specs/releases/builds";
 import { startMember } from "../fleet/member";
 import { Api } from "./api";
 import { Deployment, describeDeployment } from "./deployments";
 import { driverApi } from "./driverApi";
 import { profileApi } from "./profileApi";
-
-export const LAST_RELEASE = RELEASES[RELEASES.size() - 1];
 
 /** A running server of one deployment. */
 export interface GameServer {
@@ -24,9 +22,7 @@ export interface GameServer {
 function dropInOf({ isLastRelease, library }: Deployment, platform: Platform): Current.ProfileStoreModule {
 	const isService = library === "ProfileService";
 	const { create } = isLastRelease
-		? (releasedModule(LAST_RELEASE, "dropIn", isService ? "profileService" : "profileStore") as {
-				readonly create: typeof profileStore;
-			})
+		? releasedDropIn(isService ? "profileService" : "profileStore")
 		: { create: isService ? profileService : profileStore };
 	return create(platform) as Current.ProfileStoreModule;
 }
@@ -40,7 +36,7 @@ export function startGameServer(world: World, boot: Boot, deployment: Deployment
 	const { platform } = server;
 	const api = server.run(() => {
 		if (original !== undefined) return profileApi(original.module, deployment, platform);
-		const baton = isLastRelease ? released(LAST_RELEASE) : Current;
+		const baton = isLastRelease ? released() : Current;
 		if (kind === "driver") return driverApi(baton, platform, deployment);
 		const module = dropInOf(deployment, platform);
 		module.SetConstant("LOG_STORE", options.logStore ?? "memoryStore");

@@ -10,7 +10,7 @@ import { Findings } from "../common/sideGame";
 import { SeedReport } from "../runSeed";
 import { keyOf, LifeData, USERS } from "./api";
 import { Deployment, drawDeployment, Origin, pick } from "./deployments";
-import { GameServer, LAST_RELEASE, startGameServer } from "./gameServer";
+import { GameServer, startGameServer } from "./gameServer";
 import { Ledger } from "./ledger";
 import { Operator } from "./operator";
 import { Players } from "./players";
@@ -208,7 +208,7 @@ class Life {
 
 /** Plays the life of a seed. The same seed plays the same life. Throws if the place lacks the last release. */
 export function playLife(seed: number, boot: Boot): SeedReport {
-	released(LAST_RELEASE);
+	released();
 	const random = new SeededRandom(seed).fork("life");
 	const library = random.chance(0.75) ? pick(random, ["ProfileStore", "ProfileService"] as const) : undefined;
 	const origin = { library, imports: library !== undefined && random.chance(0.2) };

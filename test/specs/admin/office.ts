@@ -7,6 +7,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World, WorldOptions } from "../../../kit/cloud/world";
 import { STORE } from "../game";
 import { Post } from "../message/post";
+import { Build, releasedAdmin } from "../releases/builds";
 
 const KEY = "the key of the specs";
 const SECRET = "OpenCloudKey";
@@ -21,13 +22,15 @@ export class Office {
 	public constructor(
 		public readonly world: World,
 		names: Partial<DeskNames> = {},
+		build?: Build,
 	) {
 		// Machines of the same name would make the same ids.
 		this.machine = world.startServer({ name: `Office ${world.servers.size()}` });
 		world.services.web.setSecret(SECRET, KEY);
 		this.cloud = new EmulatedOpenCloud(world, this.machine, KEY);
 		const place = { url: OPEN_CLOUD_URL, universe: "1", secret: SECRET };
-		this.open = openCloudDesk(this.machine.platform, { store: STORE, ...names }, place);
+		const open = build === "released" ? releasedAdmin().openCloudDesk : openCloudDesk;
+		this.open = open(this.machine.platform, { store: STORE, ...names }, place);
 		this.desk = this.open.desk;
 	}
 

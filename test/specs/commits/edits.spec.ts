@@ -1,6 +1,5 @@
 import { editing, trade, transaction } from "../../../src";
 import { must } from "../assertions";
-import { RECENT_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, keyOf, KINDS, petOf, playPets } from "./petShop";
 
 export = () => {
@@ -35,43 +34,41 @@ export = () => {
 				}
 			});
 
-			for (const release of RECENT_RELEASES) {
-				it(`rule E3, E4, E5: a crash at any moment splits no transfer, if the next server runs version ${release} [long]`, () => {
-					for (const action of ["saves", "leaves", "trades"]) {
-						for (let seconds = 0.2; seconds < 4.5; seconds += 0.35) {
-							playPets(
-								(shop, other, world) => {
-									const dan = shop.join(DAN).profile;
-									const commit = shop.begin(kind);
-									shop.give(BOB, CAT, pet);
-									const cat = shop.of(CAT);
-									const stored = shop.start(() => {
-										if (action === "trades")
-											return trade(
-												cat,
-												dan,
-												editing((a) => (a.coins += 1)),
-											).success;
-										return (action === "saves" ? cat.save() : cat.release()).success;
-									});
-									world.wait(seconds);
-									shop.server.crash();
-									const allowed = [`${CAT}`];
-									if (stored.answer !== true) allowed.push(`${BOB}`);
-									if (stored.answer !== true && commit.answer === undefined)
-										allowed.push(pet === "dragon" ? `${ANN}` : "");
-									const owners = other.owners(pet);
-									must(
-										allowed.includes(owners),
-										`Cat ${action}, a crash after ${seconds} s: "${owners}" have it`,
-									);
-								},
-								{ release },
-							);
-						}
+			it("rule E3, E4, E5: a crash at any moment splits no transfer, if the next server runs the last release [long]", () => {
+				for (const action of ["saves", "leaves", "trades"]) {
+					for (let seconds = 0.2; seconds < 4.5; seconds += 0.35) {
+						playPets(
+							(shop, other, world) => {
+								const dan = shop.join(DAN).profile;
+								const commit = shop.begin(kind);
+								shop.give(BOB, CAT, pet);
+								const cat = shop.of(CAT);
+								const stored = shop.start(() => {
+									if (action === "trades")
+										return trade(
+											cat,
+											dan,
+											editing((a) => (a.coins += 1)),
+										).success;
+									return (action === "saves" ? cat.save() : cat.release()).success;
+								});
+								world.wait(seconds);
+								shop.server.crash();
+								const allowed = [`${CAT}`];
+								if (stored.answer !== true) allowed.push(`${BOB}`);
+								if (stored.answer !== true && commit.answer === undefined)
+									allowed.push(pet === "dragon" ? `${ANN}` : "");
+								const owners = other.owners(pet);
+								must(
+									allowed.includes(owners),
+									`Cat ${action}, a crash after ${seconds} s: "${owners}" have it`,
+								);
+							},
+							{ build: "released" },
+						);
 					}
-				});
-			}
+				}
+			});
 
 			it("rule E8: are all saved after a five-minute outage, and nobody is kicked [long]", () => {
 				for (const seconds of [0, 0.7, 1.2, 1.7]) {

@@ -137,25 +137,6 @@ export = () => {
 		}
 	});
 
-	it("version 47c3ce2 preserves a message kept in its sender's record, and a current server then delivers it", () => {
-		playPets(
-			(shop, other, world) => {
-				keepOne(shop);
-				shop.desert();
-				shop.setInbox(false);
-				expect(other.owners()).to.equal(`${CAT}`);
-				other.pay(ANN);
-				other.desert();
-				expect(`${other.kept()} ${other.server.warnings.size()}`).to.equal("1 0");
-				const third = new PetShop(world);
-				third.join(ANN);
-				world.wait(20);
-				expect(third.tips()).to.equal(1);
-			},
-			{ release: "47c3ce2", kilobytes: 20 },
-		);
-	});
-
 	it("restoreAt on a sender does not resend a rejected message that has since been delivered [long]", () => {
 		playPets((shop, other, world) => {
 			keepOne(shop);

@@ -1,4 +1,3 @@
-import * as today from "../../../src";
 import { DriverOptions } from "../../../src/driver/options";
 import { LocklessProfile } from "../../../src/lockless/locklessProfile";
 import { Message } from "../../../src/message/message";
@@ -11,7 +10,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World, WorldOptions } from "../../../kit/cloud/world";
 import { same } from "../assertions";
 import { Game, recordWith, SETTLE_SECONDS, Started, STORE } from "../game";
-import { Release, released } from "../releases/builds";
+import { Build } from "../releases/builds";
 
 export interface Pets {
 	coins: number;
@@ -36,17 +35,15 @@ export const answerOf = (result: Result<unknown>) =>
 export class PetShop extends Game<Pets> {
 	public readonly tip: Message<number>;
 	public readonly ended = new Array<string>();
-	private readonly baton: typeof today;
 
-	public constructor(world: World, driver: Partial<DriverOptions<Pets>> = {}, release?: Release) {
+	public constructor(world: World, driver: Partial<DriverOptions<Pets>> = {}, build?: Build) {
 		const ended = new Array<string>();
 		const onSessionEnd = (player: Player, reason: string) => {
 			ended.push(`${player.UserId} ${reason}`);
 			player.Kick();
 		};
-		super(world, { release, driver: { defaults: { coins: 0, pets: [] }, onSessionEnd, ...driver } });
+		super(world, { build, driver: { defaults: { coins: 0, pets: [] }, onSessionEnd, ...driver } });
 		this.ended = ended;
-		this.baton = release !== undefined ? released(release) : today;
 		this.tip = this.driver.message<number>("tip", (data, coins) => ({ ...data, coins: data.coins + coins }));
 		this.attach();
 	}
@@ -173,10 +170,10 @@ interface Scene extends WorldOptions {
 	readonly driver?: Partial<DriverOptions<Pets>>;
 	/** The size of the padding in every record. */
 	readonly kilobytes?: number;
-	/** The release that the server `other` runs. */
-	readonly release?: Release;
-	/** The release that the server `shop` runs. */
-	readonly shopRelease?: Release;
+	/** The build that the server `other` runs. */
+	readonly build?: Build;
+	/** The build that the server `shop` runs. */
+	readonly shopBuild?: Build;
 }
 
 /** Runs `body` with live latencies. Ann, Bob and Cat play on `shop`, and `other` is empty. */
@@ -186,8 +183,8 @@ export function playPets(body: (shop: PetShop, other: PetShop, world: World) => 
 		for (const key of [...[ANN, BOB, CAT, DAN].map(keyOf), GUILD]) {
 			world.store(STORE).set(key, recordWith({ coins: 0, pets: key === keyOf(ANN) ? ["dragon"] : [], plot }));
 		}
-		const shop = new PetShop(world, scene.driver, scene.shopRelease);
-		const other = new PetShop(world, scene.driver, scene.release);
+		const shop = new PetShop(world, scene.driver, scene.shopBuild);
+		const other = new PetShop(world, scene.driver, scene.build);
 		world.wait(SETTLE_SECONDS);
 		for (const user of [ANN, BOB, CAT]) shop.join(user);
 		body(shop, other, world);

@@ -7,7 +7,6 @@ import { HINDRANCES, playHinderedRedo } from "../../simulation/outage/hinderedRe
 import { must, near, same } from "../assertions";
 import { STORE } from "../game";
 import { loseTails } from "../handoff/servers";
-import { RECENT_RELEASES, REDO_RELEASES } from "../releases/builds";
 import { ANN, answerOf, BOB, CAT, DAN, keyOf, Pets, PetShop, playPets } from "./petShop";
 import { ENDS, finish, getStuck, state, WHOLE } from "./stuckShop";
 
@@ -618,50 +617,41 @@ export = () => {
 		});
 	});
 
-	for (const release of RECENT_RELEASES) {
-		const readsRedoRecords = REDO_RELEASES.includes(release);
+	it("rule E21: after a shutdown with a stuck trade, the last release loads the whole trade and the later edits", () => {
+		for (const nth of [1, 2]) {
+			playPets(
+				(shop, other) => {
+					shop.outage({ key: keyOf(BOB), nth });
+					shop.begin("trade");
+					for (const user of [ANN, BOB]) shop.pay(user);
+					shop.desert();
+					expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(`${BOB} 1`);
+				},
+				{ build: "released" },
+			);
+		}
+	});
 
-		it(`rule E21: after a shutdown with a stuck trade, version ${release} loads all of the trade or none of it`, () => {
-			for (const nth of [1, 2]) {
-				playPets(
-					(shop, other) => {
-						shop.outage({ key: keyOf(BOB), nth });
-						shop.begin("trade");
-						for (const user of [ANN, BOB]) shop.pay(user);
-						shop.desert();
-						// A record that is settled takes its edits.
-						expect(`${other.owners()} ${other.of(ANN).data.coins}`).to.equal(
-							nth === 1 && !readsRedoRecords ? `${ANN} 0` : `${BOB} 1`,
-						);
-					},
-					{ release },
-				);
-			}
-		});
-
-		it(`version ${release} loads consistent data after a crash with a redo record, and grants its purchase once`, () => {
-			for (const isStored of [true, false]) {
-				playPets(
-					(shop, other, world) => {
-						shop.outage();
-						shop.begin("purchase");
-						shop.pay(BOB);
-						const [ann, cat] = [shop.of(ANN), shop.of(CAT)];
-						shop.start(() => answerOf(trade(ann, cat, (a, b) => [b, a])));
-						shop.pay(ANN);
-						world.wait(8);
-						shop.server.crash();
-						if (isStored) new PetShop(world).joinUntilIn(ANN);
-						other.joinUntilIn(BOB);
-						other.joinUntilIn(ANN);
-						expect(other.answer(other.begin("purchase"))).to.equal("committed");
-						expect(`${state(other, "purchase")} ${other.owners()}`).to.equal(
-							isStored || readsRedoRecords ? `${BOB} 1 ${CAT}` : `${BOB} 0 ${ANN}`,
-						);
-					},
-					{ release },
-				);
-			}
-		});
-	}
+	it("the last release loads consistent data after a crash with a redo record, and grants its purchase once", () => {
+		for (const isStored of [true, false]) {
+			playPets(
+				(shop, other, world) => {
+					shop.outage();
+					shop.begin("purchase");
+					shop.pay(BOB);
+					const [ann, cat] = [shop.of(ANN), shop.of(CAT)];
+					shop.start(() => answerOf(trade(ann, cat, (a, b) => [b, a])));
+					shop.pay(ANN);
+					world.wait(8);
+					shop.server.crash();
+					if (isStored) new PetShop(world).joinUntilIn(ANN);
+					other.joinUntilIn(BOB);
+					other.joinUntilIn(ANN);
+					expect(other.answer(other.begin("purchase"))).to.equal("committed");
+					expect(`${state(other, "purchase")} ${other.owners()}`).to.equal(`${BOB} 1 ${CAT}`);
+				},
+				{ build: "released" },
+			);
+		}
+	});
 };

@@ -1,6 +1,5 @@
 import { receipts } from "../../../src";
 import { same } from "../assertions";
-import { RECENT_RELEASES } from "../releases/builds";
 import { ANN, BOB, CAT, GUILD, keyOf, playPets } from "./petShop";
 import { ENDS, finish, getStuckUndoing, state, WHOLE } from "./stuckShop";
 
@@ -64,17 +63,15 @@ export = () => {
 		});
 	}
 
-	it("rule E15: an older Baton version does not apply a rolled-back trade when it finds its redo record", () => {
-		for (const release of RECENT_RELEASES) {
-			playPets(
-				(shop, other) => {
-					getStuckUndoing(shop, "loseAnswer");
-					shop.server.crash();
-					same(other.joinUntilIn(BOB).profile.data.pets.size(), 0, "Bob's pets");
-				},
-				{ release },
-			);
-		}
+	it("rule E15: the last release does not apply a rolled-back trade when it finds its redo record", () => {
+		playPets(
+			(shop, other) => {
+				getStuckUndoing(shop, "loseAnswer");
+				shop.server.crash();
+				same(other.joinUntilIn(BOB).profile.data.pets.size(), 0, "Bob's pets");
+			},
+			{ build: "released" },
+		);
 	});
 
 	it("rule E15: edits made after a trade has timed out survive a crash or a shutdown, and the trade does not", () => {

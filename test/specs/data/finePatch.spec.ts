@@ -11,7 +11,7 @@ const HISTORIES = 8;
 const SLACK_BYTES = 220;
 
 // Tails 1.4.
-/** Whether a patch uses only the kinds that 70559e7 knows. */
+/** Whether a patch uses only the kinds of form 1. */
 function isForm1(patch: Patch | undefined): boolean {
 	if (!typeIs(patch, "table")) return true;
 	const list = patch as ReadonlyArray<defined>;
@@ -20,9 +20,9 @@ function isForm1(patch: Patch | undefined): boolean {
 }
 
 export = () => {
-	/** Applies the patch to each base as a store returns both, with today's code and that of 70559e7. Returns its size. */
+	/** Applies the patch to each base as a store returns both, with today's code and the last release's. Returns its size. */
 	function check(now: defined, bases: ReadonlyArray<defined>, patch = patchOf(now, bases)): number {
-		const old = releasedModule("70559e7", "record", "patch") as {
+		const old = releasedModule("src", "data", "diff", "patch") as {
 			patched: typeof patched;
 			patchOf: typeof patchOf;
 		};
@@ -30,9 +30,8 @@ export = () => {
 		const ofOld = copyThroughJson(old.patchOf(now, bases) ?? new Map<string, Patch>());
 		for (const base of bases.map((each) => copyThroughJson(each))) {
 			must(sameData(patched(base, stored), now), "a base does not become the data");
-			must(sameData(patched(base, ofOld), now), "a patch of 70559e7 is misread");
-			const [isRead, data] = pcall(() => old.patched(base, stored));
-			must(isForm1(stored) ? sameData(data, now) : !isRead, "70559e7 must read form 1, and throw on form 2");
+			must(sameData(patched(base, ofOld), now), "a patch of the last release is misread");
+			must(sameData(old.patched(base, stored), now), "the last release misreads a patch");
 		}
 		return encodeJson(stored).size();
 	}

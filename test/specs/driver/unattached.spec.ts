@@ -205,9 +205,9 @@ export = () => {
 		});
 	});
 
-	it("version 0.6.0 recovers an unattached driver's logged changes after a crash", () => {
+	it("the last release recovers an unattached driver's logged changes after a crash", () => {
 		playWith({ attach: false }, (lobby, world) => {
-			const older = new Game(world, { release: "eb18529c" }).attach();
+			const older = new Game(world, { build: "released" }).attach();
 			lobby.set(lobby.load(), 5);
 			world.wait(SETTLE_SECONDS);
 			lobby.server.crash();

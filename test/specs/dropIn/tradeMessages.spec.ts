@@ -1,10 +1,9 @@
 import { World } from "../../../kit/cloud/world";
 import { create as createService } from "../../../src/dropIn/profileService";
-import { create } from "../../../src/dropIn/profileStore";
 import { ProfileStoreModule } from "../../../src/dropIn/storeTypes";
 import { expectText, must, same, thrownBy } from "../assertions";
 import { boot } from "../host";
-import { releasedModule } from "../releases/builds";
+import { releasedDropIn } from "../releases/builds";
 import { Lobby } from "./lobby";
 import { Market, play, Profile } from "./market";
 import { Data, template } from "./programs";
@@ -61,17 +60,11 @@ function playFull(body: (market: Market, makeRoom: () => void) => void): void {
 	});
 }
 
-const COMMITS = { "0.3.0": "2e3cb52", "0.4.0": "7bb660d2" } as const;
-
-function oldStore(world: World, kind: keyof typeof COMMITS | "ProfileStore") {
+function oldStore(world: World, kind: "the last release" | "ProfileStore") {
 	const server = world.startServer();
 	const library =
 		kind !== "ProfileStore"
-			? server.run(() =>
-					(releasedModule(COMMITS[kind], "dropIn", "profileStore") as { create: typeof create }).create(
-						server.platform,
-					),
-				)
+			? server.run(() => releasedDropIn("profileStore").create(server.platform))
 			: (boot(server, "test", "specs", "dropIn", "originalStore") as { library: ProfileStoreModule }).library;
 	return { server, store: server.run(() => library.New("Players", template())) };
 }
@@ -146,13 +139,7 @@ export = () => {
 				}));
 		}
 
-		for (const ending of [
-			"goes on",
-			"closes",
-			"crashes",
-			"is followed by one of 0.3.0",
-			"is followed by one of 0.4.0",
-		]) {
+		for (const ending of ["goes on", "closes", "crashes", "is followed by one of the last release"]) {
 			it(`is kept by its sender until a full recipient has room, without losing later edits, if the server ${ending} [long]`, () =>
 				playFull(({ lobby, world, ann, bob }, makeRoom) => {
 					let answer: string | undefined;
@@ -165,9 +152,8 @@ export = () => {
 					if (ending === "crashes") lobby.server.crash();
 					else if (ending !== "goes on") lobby.server.shutdown();
 					makeRoom();
-					for (const [version] of pairs(COMMITS)) {
-						if (ending !== `is followed by one of ${version}`) continue;
-						const { server, store } = oldStore(world, version);
+					if (ending === "is followed by one of the last release") {
+						const { server, store } = oldStore(world, "the last release");
 						server.run(() => (store.StartSessionAsync("a").Data.coins += 1));
 						world.wait(40);
 						server.shutdown();
@@ -285,7 +271,7 @@ export = () => {
 				same(lobby.stored("c").CKBound, undefined, "bound messages");
 			}));
 
-		for (const kind of ["0.3.0", "0.4.0", "ProfileStore"] as const) {
+		for (const kind of ["the last release", "ProfileStore"] as const) {
 			it(`reaches a new player on a server of ${kind}, who starts from the template`, () =>
 				play(({ lobby, world, ann }) => {
 					lobby.server.run(() => mail(lobby, ann));
@@ -303,8 +289,8 @@ export = () => {
 					lobby.server.crash();
 					const { server, store } = oldStore(world, kind);
 					const cat = server.run(() => receive(store.StartSessionAsync("c")));
-					if (kind === "0.4.0") world.wait(10);
-					same(cat.Data.pets.size(), kind === "0.4.0" ? 1 : 0, "pets there");
+					if (kind !== "ProfileStore") world.wait(10);
+					same(cat.Data.pets.size(), kind !== "ProfileStore" ? 1 : 0, "pets there");
 					server.run(() => cat.EndSession());
 					world.wait(5);
 					same(owners(world), "c", "the owners");

@@ -4,12 +4,12 @@ import { PRESENCE_MAP } from "../../../src/handoff/presence";
 import { replace } from "../../mutants/seam";
 import { must, same } from "../assertions";
 import { Game, playWith, SETTLE_SECONDS } from "../game";
-import { ESCROW_RELEASES, Release } from "../releases/builds";
+import { Build } from "../releases/builds";
 import { awaitBeat, loseTails, withoutTails } from "./servers";
 
 /** A holder with 5 unsaved coins in a MemoryStore that is kept full, and that hears no request. */
-function playFull(body: (holder: Game, world: World) => void, release?: Release): void {
-	playWith({ release, profile: "live" }, (holder, world) => {
+function playFull(body: (holder: Game, world: World) => void, build?: Build): void {
+	playWith({ build, profile: "live" }, (holder, world) => {
 		holder.set(holder.join().profile, 5);
 		world.wait(SETTLE_SECONDS);
 		fillMemory(world);
@@ -59,17 +59,15 @@ export = () => {
 			must(holder.holds(), "the holder has lost its lock");
 		}));
 
-	for (const release of ESCROW_RELEASES) {
-		it(`rule T4.7: a server of ${release} keeps its lock in a full MemoryStore, until it crashes`, () =>
-			playFull((holder, world) => {
-				const other = new Game(world).attach();
-				const { player, cause } = other.arrive();
-				same(cause?.type, "profile_locked", "the end of the join");
-				other.server.leave(player);
-				holder.server.crash();
-				same(other.arrive().profile?.data.coins, 5, "the coins");
-			}, release));
-	}
+	it("rule T4.7: a server of the last release keeps its lock in a full MemoryStore, until it crashes", () =>
+		playFull((holder, world) => {
+			const other = new Game(world).attach();
+			const { player, cause } = other.arrive();
+			same(cause?.type, "profile_locked", "the end of the join");
+			other.server.leave(player);
+			holder.server.crash();
+			same(other.arrive().profile?.data.coins, 5, "the coins");
+		}, "released"));
 
 	it("rule T4.7: the lock of a server that never had room for a heartbeat is taken only once it expires [long]", () =>
 		playFull((_, world) => {

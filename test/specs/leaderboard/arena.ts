@@ -1,9 +1,8 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Leaderboard, leaderboard, LeaderboardOptions } from "../../../src/leaderboard/leaderboard";
+import { Leaderboard, LeaderboardOptions } from "../../../src/leaderboard/leaderboard";
 import { Message } from "../../../src/message/message";
 import { Coins, Game, GameOptions } from "../game";
-import { released } from "../releases/builds";
 
 /** The coins of a player who is not to be on the board. */
 export const BANNED = -1;
@@ -17,10 +16,14 @@ export class Arena extends Game {
 
 	public constructor(world: World, options?: LeaderboardOptions, setup: GameOptions = {}) {
 		super(world, setup);
-		const make = setup.release !== undefined ? released(setup.release).leaderboard : leaderboard;
 		this.edit = this.driver.message("edit", (_, coins: number) => ({ coins }));
 		this.board = this.run(() =>
-			make(this.driver, "Coins", ({ coins }: Coins) => (coins === BANNED ? undefined : coins), options),
+			this.baton.leaderboard(
+				this.driver,
+				"Coins",
+				({ coins }: Coins) => (coins === BANNED ? undefined : coins),
+				options,
+			),
 		);
 		this.attach();
 	}

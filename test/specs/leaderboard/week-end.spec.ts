@@ -1,7 +1,6 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { must, same } from "../assertions";
-import { LATER_RELEASES } from "../releases/builds";
 import { Arena, BANNED, SUNDAY } from "./arena";
 
 const MIDNIGHT = SUNDAY + 3600;
@@ -125,15 +124,13 @@ export = () => {
 			});
 		});
 
-		for (const release of LATER_RELEASES) {
-			it(`leaves a log from which version ${release} can recover the player's changes`, () => {
-				before(330, (arena, world) => {
-					const old = new Arena(world, WEEKLY, { release });
-					crashOnSunday(arena, world);
-					same(old.joinUntilIn(7).profile.data.coins, 290, "the coins");
-				});
+		it("leaves a log from which the last release can recover the player's changes", () => {
+			before(330, (arena, world) => {
+				const old = new Arena(world, WEEKLY, { build: "released" });
+				crashOnSunday(arena, world);
+				same(old.joinUntilIn(7).profile.data.coins, 290, "the coins");
 			});
-		}
+		});
 	});
 
 	describe("a weekly leaderboard at the end of a week", () => {

@@ -78,17 +78,17 @@ export = () => {
 		});
 	}
 
-	it("a server of 0.6.0 keeps all 75 waiting messages, and applies them once it can [long]", () => {
+	it("a server of the last release keeps all 75 waiting messages, and applies them once it can [long]", () => {
 		simulate({}, (world) => {
 			same(fill(world, "a") + fill(world, "b"), 75, "the messages");
-			const older = new Post(world, { release: "eb18529c" });
+			const older = new Post(world, { build: "released" });
 			same(failureOf(older.send(1)).type, "inbox_full", "its own send");
 			const { profile } = older.join();
 			older.set(profile, 100);
 			older.release(profile).unwrap();
 			same(older.waiting(), 75, "the messages after a visit");
 
-			const able = new Game(world, { release: "eb18529c" });
+			const able = new Game(world, { build: "released" });
 			for (const name of ["a", "b"])
 				able.run(() => able.driver.message(name, ({ coins }) => ({ coins: coins + 1 })));
 			same(able.attach().join().profile.data.coins, 175, "the coins");

@@ -1,17 +1,9 @@
-import * as today from "../../../src";
+import type * as today from "../../../src";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { must, same, textOf } from "../assertions";
 import { Game, SETTLE_SECONDS } from "../game";
-import { LATER_RELEASES, Release, released } from "./builds";
-
-export type Build = Release | "today";
-
-/** Pairs today's build with each release that has the write-ahead log and messages, in both orders. */
-export const BOTH_WAYS: ReadonlyArray<readonly [Build, Build]> = [
-	...LATER_RELEASES.map((release) => [release, "today"] as const),
-	...LATER_RELEASES.map((release) => ["today", release] as const),
-];
+import { Build } from "./builds";
 
 export interface Inventory {
 	readonly coins: number;
@@ -27,14 +19,12 @@ export function plus(data: Inventory, coins: number): Inventory {
 
 /** One game, on a server of any build. */
 export class MixedGame extends Game<Inventory> {
-	public readonly baton: typeof today;
-	/** A message that gives coins. It is undefined on 0c1bb75, which has no messages. */
+	/** A message that gives coins. It is undefined in a recording of format 1, which has no messages. */
 	public readonly gift?: today.Message<number>;
 
 	public constructor(world: World, build: Build, driver?: Partial<today.DriverOptions<Inventory>>) {
-		super(world, { release: build === "today" ? undefined : build, driver: { defaults: DEFAULTS, ...driver } });
-		this.baton = build === "today" ? today : released(build);
-		if (build !== "0c1bb75") this.gift = this.run(() => this.driver.message("gift", plus));
+		super(world, { build, driver: { defaults: DEFAULTS, ...driver } });
+		if ("message" in this.baton.DataDriver) this.gift = this.run(() => this.driver.message("gift", plus));
 	}
 
 	public change(profile: today.Profile<Inventory>, change: (data: Inventory) => Inventory): void {

@@ -1,24 +1,22 @@
 import { must, same } from "../assertions";
-import { FAILOVER_RELEASES, LATER_RELEASES, RELEASES } from "./builds";
-import { BOTH_WAYS, plus, sameData, withBuilds } from "./mixedGame";
+import { BOTH_WAYS } from "./builds";
+import { plus, sameData, withBuilds } from "./mixedGame";
 
 export = () => {
-	for (const release of RELEASES) {
-		it(`a player moves between servers on version ${release} and the current one within 5 s, and loses nothing`, () => {
-			withBuilds([release, "today"], (old, fresh, world) => {
-				for (const hop of $range(0, 7)) {
-					const host = hop % 2 === 0 ? old : fresh;
-					const { player, profile, seconds } = host.arrive();
-					same(profile?.data.coins, 100 + hop, "the coins");
-					must(seconds < 5, `hop ${hop} took ${seconds} s`);
-					host.change(profile!, (data) => plus(data, 1));
-					world.wait(hop * 2);
-					// In the later hops the next server has to ask for the record.
-					if (hop < 3) host.server.leave(player);
-				}
-			});
+	it("a player moves between servers on the last release and the current one within 5 s, and loses nothing", () => {
+		withBuilds(["released", "today"], (old, fresh, world) => {
+			for (const hop of $range(0, 7)) {
+				const host = hop % 2 === 0 ? old : fresh;
+				const { player, profile, seconds } = host.arrive();
+				same(profile?.data.coins, 100 + hop, "the coins");
+				must(seconds < 5, `hop ${hop} took ${seconds} s`);
+				host.change(profile!, (data) => plus(data, 1));
+				world.wait(hop * 2);
+				// In the later hops the next server has to ask for the record.
+				if (hop < 3) host.server.leave(player);
+			}
 		});
-	}
+	});
 
 	for (const builds of BOTH_WAYS) {
 		describe(`between Baton versions, from ${builds[0]} to ${builds[1]}`, () => {
@@ -32,20 +30,16 @@ export = () => {
 				});
 			});
 
-			const failsOver = FAILOVER_RELEASES.some((release) => builds.includes(release));
-
-			it(`a holder that is cut off from MessagingService ${failsOver ? "hands over through MemoryStore" : "keeps its lock"}`, () => {
+			it("a holder that is cut off from MessagingService hands over through MemoryStore", () => {
 				withBuilds(builds, (first, second, world) => {
 					const { profile } = first.join();
 					first.server.partition("Messaging");
 					world.wait(700);
 					first.change(profile, (data) => plus(data, 9));
 					const arrival = second.arrive();
-					expect(arrival.cause?.type ?? arrival.profile?.data.coins).to.equal(
-						failsOver ? 109 : "profile_locked",
-					);
-					expect(first.holds()).to.equal(!failsOver);
-					expect(profile.active).to.equal(!failsOver);
+					expect(arrival.cause?.type ?? arrival.profile?.data.coins).to.equal(109);
+					expect(first.holds()).to.equal(false);
+					expect(profile.active).to.equal(false);
 				});
 			});
 
@@ -62,20 +56,29 @@ export = () => {
 		});
 	}
 
-	for (const release of LATER_RELEASES) {
-		it(`concurrent transactions of version ${release} and the current one on one lockless key all commit`, () => {
-			withBuilds([release, "today"], (old, fresh, world) => {
-				const payers = [old, fresh].map((host, place) => {
-					const [{ profile }, bank] = [host.join(7 + place), host.bank()];
-					return () =>
-						host.start(() => {
-							while (profile.data.coins > 50) host.pay(profile, bank).unwrap();
-						});
-				});
-				const started = payers.map((pay) => pay());
-				world.waitUntil(() => started.every(({ answeredAt }) => answeredAt !== undefined), 300);
-				sameData([old.bankCoins(), fresh.bankCoins()], [200, 200]);
-			});
+	it("the last release and the current one take turns in writing a lockless record", () => {
+		withBuilds(["released", "today"], (old, fresh) => {
+			for (const host of [old, fresh, old, fresh]) {
+				const bank = host.bank();
+				host.run(() => bank.update((data) => plus(data, 1))).unwrap();
+				host.save(bank).unwrap();
+			}
+			sameData([old.bankCoins(), fresh.bankCoins()], [104, 104]);
 		});
-	}
+	});
+
+	it("concurrent transactions of the last release and the current one on one lockless key all commit", () => {
+		withBuilds(["released", "today"], (old, fresh, world) => {
+			const payers = [old, fresh].map((host, place) => {
+				const [{ profile }, bank] = [host.join(7 + place), host.bank()];
+				return () =>
+					host.start(() => {
+						while (profile.data.coins > 50) host.pay(profile, bank).unwrap();
+					});
+			});
+			const started = payers.map((pay) => pay());
+			world.waitUntil(() => started.every(({ answeredAt }) => answeredAt !== undefined), 300);
+			sameData([old.bankCoins(), fresh.bankCoins()], [200, 200]);
+		});
+	});
 };

@@ -5,11 +5,11 @@ import { Coins, SETTLE_SECONDS, USER } from "../game";
 import { Post } from "../message/post";
 
 export = () => {
-	it("version 70559e7 loads an imported and restored record, and applies a message once despite repeated notifications", () => {
+	it("the last release loads an imported and restored record, and applies a message once despite repeated notifications", () => {
 		simulate({}, (world) => {
 			world.store("Main").set(`${USER}`, { coins: 70 });
 			const today = new Post(world, { driver: { importLegacy: fromDataStore2("Main", (old) => old as Coins) } });
-			const earlier = new Post(world, { release: "70559e7" });
+			const earlier = new Post(world, { build: "released" });
 			today.release(today.load()).unwrap();
 			world.wait(SETTLE_SECONDS);
 			today.run(() => today.driver.restoreAt(USER, world.cloudTime())).unwrap();

@@ -1,68 +1,15 @@
 import { simulate } from "../../../kit/cloud/simulate";
-import { World } from "../../../kit/cloud/world";
-import { Office } from "../admin/office";
 import { same } from "../assertions";
-import { GameOptions, KEY, recordOf, STORE, USER } from "../game";
-import { Mail, Post } from "../message/post";
+import { KEY, recordOf, STORE, USER } from "../game";
+import { HOUR, Ticket } from "./ticket";
 
-const HOUR = 3600;
-
-/** A player with 100 coins, and support staff whose messages wait until the player joins. */
-class Ticket {
-	public readonly office: Office;
-
-	public constructor(
-		public readonly world: World,
-		private readonly options: GameOptions<Mail> = {},
-	) {
-		this.office = new Office(world);
+/** Runs `body` with a player who has had 100 coins for an hour. */
+function withTicket(body: (ticket: Ticket) => void): void {
+	simulate({}, (world) => {
 		world.store(STORE).set(KEY, recordOf(100));
 		world.wait(HOUR);
-	}
-
-	/** Runs `step` and waits an hour, so that its version is kept. Returns a time at which that version was current. */
-	public hourAfter(step: () => unknown): number {
-		step();
-		const moment = this.world.cloudTime() + 1;
-		this.world.wait(HOUR);
-		return moment;
-	}
-
-	public send(coins: number, id?: string): number {
-		return this.hourAfter(() => this.office.ask((desk) => desk.send(USER, "grant", coins, id)).unwrap());
-	}
-
-	public restore(moment: number): number {
-		return this.hourAfter(() => this.office.ask((desk) => desk.restore(USER, moment)).unwrap());
-	}
-
-	public restoreAt(moment: number): void {
-		this.onServer((post) => post.run(() => post.driver.restoreAt(USER, moment)).unwrap());
-	}
-
-	/** Lets the player join and leave, and returns their coins. */
-	public visit(): number {
-		return this.onServer((post) => post.join().profile.data.coins);
-	}
-
-	/** Sends 500 and later 7, with a visit after each, so that the record forgets the first id. */
-	public payTwoTimes(): { readonly firstWaits: number; readonly bothApplied: number } {
-		const firstWaits = this.send(500);
-		this.visit();
-		this.send(7);
-		return { firstWaits, bothApplied: this.hourAfter(() => this.visit()) };
-	}
-
-	private onServer<R>(body: (post: Post) => R): R {
-		const post = new Post(this.world, this.options);
-		const result = body(post);
-		post.server.shutdown();
-		return result;
-	}
-}
-
-function withTicket(body: (ticket: Ticket) => void, options?: GameOptions<Mail>): void {
-	simulate({}, (world) => body(new Ticket(world, options)));
+		body(new Ticket(world));
+	});
 }
 
 export = () => {
@@ -121,17 +68,14 @@ export = () => {
 				same(ticket.visit(), 600, "coins");
 			}));
 
-		it("if a server of 0.10.0 delivers it after a restore has put it back", () =>
-			withTicket(
-				(ticket) => {
-					const { firstWaits, bothApplied } = ticket.payTwoTimes();
-					ticket.restore(firstWaits);
-					same(ticket.visit(), 600, "coins after the first restore");
-					ticket.restore(bothApplied);
-					same(ticket.visit(), 607, "coins");
-				},
-				{ release: "d087f860" },
-			));
+		it("if a server of the last release delivers it after a restore has put it back", () =>
+			withTicket((ticket) => {
+				const { firstWaits, bothApplied } = ticket.payTwoTimes();
+				ticket.restore(firstWaits);
+				same(new Ticket(ticket.world, { build: "released" }).visit(), 600, "coins after the first restore");
+				ticket.restore(bothApplied);
+				same(ticket.visit(), 607, "coins");
+			}));
 	});
 
 	it("rule 9.14: an undo keeps a message that a restore has put back, if it was erased and never applied", () =>

@@ -10,7 +10,7 @@ import { startMember } from "../../simulation/fleet/member";
 import { Office } from "../admin/office";
 import { Coins, Game, GameOptions, KEY, STORE } from "../game";
 import { boot } from "../host";
-import { Release, releasedModule } from "../releases/builds";
+import { Build, releasedDropIn } from "../releases/builds";
 
 export const HOUR = 3600;
 
@@ -136,11 +136,11 @@ export class GiftGame {
 		return new DriverServer(this.world, this.library, options);
 	}
 
-	public dropIn(release?: Release): LibraryServer {
+	public dropIn(build?: Build): LibraryServer {
 		const isStore = this.library === "ProfileStore";
 		const name = isStore ? "profileStore" : "profileService";
 		const today = { create: isStore ? profileStore : profileService };
-		const { create } = release !== undefined ? (releasedModule(release, "dropIn", name) as typeof today) : today;
+		const { create } = build === "released" ? releasedDropIn(name) : today;
 		const server = this.world.startServer();
 		const module = server.run(() => create(server.platform));
 		return new LibraryServer(server, module, isStore);

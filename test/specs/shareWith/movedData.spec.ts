@@ -3,7 +3,7 @@ import { KEPT } from "../../../src/record/inbox/inbox";
 import { receipts } from "../../../src/receipts/receipts";
 import { same, textOf } from "../assertions";
 import { KEY, STORE, USER } from "../game";
-import { Release } from "../releases/builds";
+import { Build } from "../releases/builds";
 import { GiftGame, HOUR, withGifts } from "./giftGame";
 import { LIBRARIES } from "./scene";
 
@@ -299,11 +299,11 @@ export = () => {
 					}));
 			}
 
-			it("a game without a driver stores the same records as on 0.11.0 [long]", () => {
-				const recordsOf = (release?: Release): string => {
+			it("a game without a driver stores the same records as on the last release [long]", () => {
+				const recordsOf = (build: Build): string => {
 					const records = new Array<string>();
 					withGifts(library, (gifts, world) => {
-						const at = gifts.dropIn(release);
+						const at = gifts.dropIn(build);
 						const note = (): void => {
 							world.wait(20);
 							records.push(textOf(gifts.record()));
@@ -313,7 +313,7 @@ export = () => {
 						at.server.run(() => at.store.TradeAsync([profile], () => (profile.Data.coins += 1) > 0));
 						profile.Data.coins += 1;
 						note();
-						const thief = gifts.dropIn(release);
+						const thief = gifts.dropIn(build);
 						const stolen = thief.load(true);
 						note();
 						thief.leave(stolen);
@@ -330,7 +330,7 @@ export = () => {
 					});
 					return records.join("\n");
 				};
-				same(recordsOf(), recordsOf("7224fc65"), "the records");
+				same(recordsOf("today"), recordsOf("released"), "the records");
 			});
 		});
 	}

@@ -3,13 +3,9 @@ import { trade, transaction } from "../../../src";
 import { same } from "../assertions";
 import { canonical } from "../dropIn/programs";
 import { Game, KEY, STORE } from "../game";
-import { RECENT_RELEASES, Release } from "../releases/builds";
+import { BOTH_WAYS } from "../releases/builds";
 import { clashing, Data, driver, dropIn, GAP, NAN, recordIn, sameAs, WRITERS } from "./writers";
 
-const CROSSINGS: ReadonlyArray<{ writer?: Release; reader?: Release }> = [
-	...RECENT_RELEASES.map((writer) => ({ writer })),
-	...RECENT_RELEASES.map((reader) => ({ reader })),
-];
 const KINDS = ["drop-in", "driver"] as const;
 
 export = () => {
@@ -33,8 +29,8 @@ export = () => {
 				});
 			}
 
-			for (const { writer, reader } of CROSSINGS) {
-				it(`a ${to} recovers a crashed ${from}'s logged changes if version ${writer ?? reader} ${writer !== undefined ? "wrote" : "reads"} the log`, () => {
+			for (const [writer, reader] of BOTH_WAYS) {
+				it(`a ${to} recovers a crashed ${from}'s logged changes if the last release ${writer === "released" ? "wrote" : "reads"} the log`, () => {
 					simulate({}, (world) => {
 						const hotbar = () => ["axe", undefined, "bow", "map"];
 						WRITERS["drop-in"](world, { hotbar: hotbar(), pets: ["Rex"] }).leave();
@@ -43,8 +39,6 @@ export = () => {
 						world.wait(4);
 						first.server.crash();
 						sameAs((recordIn(world).Data as Data).coins, undefined, "saved coins");
-						// The driver of that release refuses a gap on the first load after a crash.
-						if (to === "driver" && reader !== undefined) WRITERS["drop-in"](world, {}, reader).leave();
 						const wanted = { hotbar: hotbar(), pets: ["Rex", "Tom"], coins: 5 };
 						same(WRITERS[to](world, {}, reader).found, canonical(wanted), "the load");
 					});
@@ -53,8 +47,8 @@ export = () => {
 		}
 	}
 
-	for (const { writer, reader } of CROSSINGS) {
-		it(`logged user ids, processed messages, NaN and array holes are recovered if version ${writer ?? reader} ${writer !== undefined ? "wrote" : "reads"} the log`, () => {
+	for (const [writer, reader] of BOTH_WAYS) {
+		it(`logged user ids, processed messages, NaN and array holes are recovered if the last release ${writer === "released" ? "wrote" : "reads"} the log`, () => {
 			simulate({}, (world) => {
 				const first = dropIn(world, writer);
 				first.server.run(() => [1, 2].forEach((coins) => first.store.MessageAsync(KEY, { coins })));

@@ -8,7 +8,6 @@ import { Office } from "../admin/office";
 import { canonical } from "../dropIn/programs";
 import { Game, KEY, STORE, USER } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
-import { RECENT_RELEASES } from "../releases/builds";
 import { clashing, Data, driver, dropIn, GAP, NAN, recordIn, sameAs, WRITERS } from "./writers";
 
 /** Written back as it is read, this list is cut after its first element. */
@@ -269,18 +268,16 @@ export = () => {
 		});
 	});
 
-	for (const release of RECENT_RELEASES) {
-		it(`the drop-in loads NaN, array holes and reserved-looking names unchanged from a record saved by version ${release}`, () => {
-			simulate({}, (world) => {
-				const fields = () => ({
-					list: [0 / 0, undefined, undefined, undefined, 1],
-					name: `${GAP}'`,
-					"CKCarried'": 1,
-				});
-				WRITERS["drop-in"](world, fields(), release).leave();
-				world.wait(4);
-				same(WRITERS["drop-in"](world, {}).found, canonical(fields()), "the load");
+	it("the drop-in loads NaN, array holes and reserved-looking names unchanged from a record saved by the last release", () => {
+		simulate({}, (world) => {
+			const fields = () => ({
+				list: [0 / 0, undefined, undefined, undefined, 1],
+				name: `${GAP}'`,
+				"CKCarried'": 1,
 			});
+			WRITERS["drop-in"](world, fields(), "released").leave();
+			world.wait(4);
+			same(WRITERS["drop-in"](world, {}).found, canonical(fields()), "the load");
 		});
-	}
+	});
 };

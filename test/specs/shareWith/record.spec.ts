@@ -123,13 +123,13 @@ export = () => {
 				});
 			});
 
-			it("rule S18: makes drivers without shareWith return outdated without writing, including version 70559e7", () => {
+			it("rule S18: makes drivers without shareWith return outdated without writing, including the last release", () => {
 				mixed(library, (scene) => {
 					scene.visit(scene.baton, "a");
 					scene.play(scene.old, "b");
 					const before = textOf(scene.record());
 					for (const driver of [{}, { importLegacy }]) {
-						for (const lobby of [scene.game({ driver }), scene.game({ driver, release: "70559e7" })]) {
+						for (const lobby of [scene.game({ driver }), scene.game({ driver, build: "released" })]) {
 							expect(failureOf(lobby.tryLoad()).type).to.equal("outdated");
 						}
 					}
@@ -138,11 +138,11 @@ export = () => {
 			});
 
 			for (const isMoved of [false, true]) {
-				it(`is not created from ${isMoved ? "an imported" : "a plain"} Baton record, which stays usable by version 70559e7`, () => {
+				it(`is not created from ${isMoved ? "an imported" : "a plain"} Baton record, which stays usable by the last release`, () => {
 					mixed(library, (scene) => {
 						if (isMoved) scene.visit(scene.old, "old");
 						const lobby = scene
-							.game({ release: "70559e7", driver: isMoved ? { importLegacy } : {} })
+							.game({ build: "released", driver: isMoved ? { importLegacy } : {} })
 							.attach();
 						const { profile } = lobby.join();
 						lobby.run(() => profile.update(() => ({ log: ["a"] })));

@@ -27,7 +27,7 @@ export = () => {
 							server.spawn(() => baton.trade!(a, b, "trade", asTransaction));
 							world.waitUntil(() => !server.alive, 20);
 							const office = new Office(world);
-							const unaware = scene.game({ release: "70559e7" });
+							const unaware = scene.game({ build: "released" });
 							world.wait(610);
 							const [first, second] = KEYS.map((key) => {
 								expect(failureOf(unaware.tryLoad(key)).type).to.equal("outdated");

@@ -89,8 +89,8 @@ export = () => {
 			}
 		});
 
-		for (const build of ["today", "70559e7"] as const) {
-			it(`a server of ${build} finishes a large trade after a crash at each write [long]`, () => {
+		for (const build of ["today", "released"] as const) {
+			it(`a server (${build}) finishes a large trade after a crash at each write [long]`, () => {
 				crashAtEachWrite(
 					["today", build],
 					(host, payer) => {

@@ -2,7 +2,8 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Profile, Result, Transactable, TransactionContext, TransactionOptions } from "../../../src";
 import { SETTLE_SECONDS, Started } from "../game";
-import { Build, Inventory, MixedGame, plus } from "../releases/mixedGame";
+import { Build } from "../releases/builds";
+import { Inventory, MixedGame, plus } from "../releases/mixedGame";
 
 export interface Payment extends TransactionOptions {
 	/** Runs after the coins are staged, with the bank's coins from before. */

@@ -1,7 +1,7 @@
 import { withTail } from "../../../src/record/tail";
-import { tailFor, tailIn, TAILS_NAME } from "../../../src/wal/generation";
+import { tailFor, tailIn } from "../../../src/wal/generation";
 import { must } from "../assertions";
-import { Game, play, SETTLE_SECONDS, STORE } from "../game";
+import { Game, STORE } from "../game";
 import { CROWD, Plot, Town, withSpill, withTown } from "./town";
 
 const FIRST = { driver: STORE, key: "Player_1" };
@@ -119,7 +119,7 @@ export = () => {
 				expect(town.spill()!.G > G + 1).to.equal(true);
 				expect(tailIn(town.spill(), LAST)).to.equal(undefined);
 				town.server.crash();
-				expect(new Game(world, { release: "47c3ce2" }).attach().joinUntilIn(1).profile.data.coins).to.equal(6);
+				expect(new Game(world, { build: "released" }).attach().joinUntilIn(1).profile.data.coins).to.equal(6);
 			});
 		});
 
@@ -134,17 +134,6 @@ export = () => {
 				}
 				expect(town.spill()!.E!.size()).to.equal(0);
 				expect(town.crashed().wealth()).to.equal("7");
-			});
-		});
-
-		it("blocks further writes to that log if the server runs version 47c3ce2, which could log the player again", () => {
-			play((tool, world) => {
-				const old = new Game(world, { release: "47c3ce2" }).attach();
-				old.join(1);
-				world.wait(SETTLE_SECONDS);
-				old.server.crash();
-				tool.run(() => tool.driver.erase(1)).unwrap();
-				expect(world.store(TAILS_NAME).get<{ X?: string }>(old.server.jobId)!.X).to.equal(tool.server.jobId);
 			});
 		});
 	});

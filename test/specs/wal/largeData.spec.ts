@@ -137,7 +137,7 @@ export = () => {
 		});
 	});
 
-	it("rule T5.15: a shutdown retries its final log write, and version 0.6.0 recovers that log [long]", () => {
+	it("rule T5.15: a shutdown retries its final log write, and the last release recovers that log [long]", () => {
 		inPlaza("driver", (plaza, world) => {
 			const ann = giveAndClose(plaza, {
 				stored: 2_200_000,
@@ -147,7 +147,7 @@ export = () => {
 				},
 			});
 			world.wait(QUOTA_SECONDS);
-			expectKept(new Plaza(world, "driver", "eb18529c"), ann);
+			expectKept(new Plaza(world, "driver", "released"), ann);
 		});
 	});
 

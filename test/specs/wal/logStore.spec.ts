@@ -34,10 +34,10 @@ export = () => {
 		});
 	});
 
-	it('version 0.5.0 recovers a log written with logStore "dataStore"', () => {
+	it('the last release recovers a log written with logStore "dataStore"', () => {
 		withDataStoreLog((town, world) => {
 			town.server.crash();
-			expect(new Game(world, { release: "5aea8c09" }).attach().join(1).profile.data.coins).to.equal(5);
+			expect(new Game(world, { build: "released" }).attach().join(1).profile.data.coins).to.equal(5);
 		});
 	});
 

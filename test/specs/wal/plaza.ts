@@ -2,7 +2,7 @@ import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { create } from "../../../src/dropIn/profileStore";
 import { Game, STORE } from "../game";
-import { Release } from "../releases/builds";
+import { Build } from "../releases/builds";
 
 export interface Stall {
 	coins: number;
@@ -31,14 +31,14 @@ export class Plaza {
 	/** Joins the user, and retries after each kick. Yields. */
 	public readonly join: (user: number) => Seat;
 
-	public constructor(world: World, api: Api, release?: Release) {
+	public constructor(world: World, api: Api, build?: Build) {
 		this.server = world.startServer();
-		this.join = api === "driver" ? this.startDriver(release) : this.startDropIn();
+		this.join = api === "driver" ? this.startDriver(build) : this.startDropIn();
 	}
 
-	private startDriver(release?: Release): (user: number) => Seat {
+	private startDriver(build?: Build): (user: number) => Seat {
 		const { server } = this;
-		const host = new Game<Stall>(server.world, { on: server, release, driver: { defaults: defaults() } }).attach();
+		const host = new Game<Stall>(server.world, { on: server, build, driver: { defaults: defaults() } }).attach();
 		return (user) => {
 			const { player, profile } = host.joinUntilIn(user);
 			return {

@@ -4,7 +4,6 @@ import { Generation, TAILS_NAME } from "../../../src/wal/generation";
 import { ROSTER_NAME } from "../../../src/wal/roster";
 import { must } from "../assertions";
 import { Coins, Game, KEY, SETTLE_SECONDS } from "../game";
-import { Release } from "../releases/builds";
 import { Town, withTown } from "./town";
 
 const DAY = 86_400;
@@ -30,8 +29,8 @@ function crashWithTails(town: Town): void {
 const POOR = { driver: { check: (data: unknown) => (data as Coins).coins < 100 } };
 
 /** A server whose player has 5 coins saved, and 900 in the tail. */
-function withRichPlayer(world: World, release?: Release): Game {
-	const host = new Game(world, { release }).attach();
+function withRichPlayer(world: World): Game {
+	const host = new Game(world).attach();
 	const { profile } = host.join();
 	host.set(profile, 5);
 	host.save(profile).unwrap();
@@ -164,9 +163,11 @@ export = () => {
 		});
 	});
 
-	it("rule T4.4: a load returns outdated if its check rejects changes logged by a version without a DataStore log", () => {
+	it("rule T4.4: a load returns outdated if its check rejects changes logged by a server without a DataStore log", () => {
 		simulate({}, (world) => {
-			withRichPlayer(world, "70559e7").server.crash();
+			const { server } = withRichPlayer(world);
+			server.crash();
+			world.store(TAILS_NAME).remove(server.jobId);
 			expect(new Game(world, POOR).attach().arrive().cause?.type).to.equal("outdated");
 		});
 	});
@@ -219,17 +220,18 @@ export = () => {
 		});
 	});
 
-	it("crash cleanup finds a server of version 47c3ce2 by listing log keys, even among 600 deleted ones [long]", () => {
+	it("crash cleanup finds a server that is not on the server list by listing log keys, even among 600 deleted ones [long]", () => {
 		withTown(0, (_, world) => {
-			const older = new Game(world, { release: "47c3ce2" }).attach();
-			older.set(older.join().profile, 5);
+			const unlisted = new Game(world).attach();
+			unlisted.set(unlisted.join().profile, 5);
 			world.wait(10);
-			older.server.crash();
+			unlisted.server.crash();
+			must(rosterOf(world).delete(unlisted.server.jobId), "the server was never listed");
 			addRemovedKeys(world, 600);
 			world.wait(15);
 			new Town(world);
 			world.wait(1500);
-			expect(`${older.coins()} ${older.lock()}`).to.equal("5 nil");
+			expect(`${unlisted.coins()} ${unlisted.lock()}`).to.equal("5 nil");
 		});
 	});
 

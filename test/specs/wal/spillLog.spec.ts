@@ -111,14 +111,6 @@ export = () => {
 		});
 	});
 
-	it("rule T5.4: a Baton version that cannot read a crashed server's DataStore log returns profile_locked", () => {
-		withSpill((town, world) => {
-			town.server.crash();
-			expect(new Game(world, { release: "70559e7" }).attach().arrive().cause?.type).to.equal("profile_locked");
-			expect(new Town(world, CROWD).wealth()).to.equal("5");
-		});
-	});
-
 	it("rule T5.5: a crash right before the first DataStore log write recovers the last MemoryStore log", () => {
 		withTown(CROWD, (town, world) => {
 			town.build(4, 0);
@@ -433,7 +425,7 @@ export = () => {
 			expect(town.entry()!.T.isEmpty()).to.equal(true);
 			expect(world.trace.count({ service: "DataStore", store: TAILS_NAME })).to.equal(0);
 			town.server.crash();
-			const { profile, seconds } = new Game(world, { release: "70559e7" }).attach().arrive(1);
+			const { profile, seconds } = new Game(world, { build: "released" }).attach().arrive(1);
 			expect(profile?.data.coins).to.equal(5);
 			expect(seconds < 13).to.equal(true);
 		});

@@ -4,9 +4,9 @@ import { playOutage } from "../../../bench/outages/play";
 import { onDriver, onProfileStore, OpenPetStore } from "../../../bench/outages/stores";
 import { missesOf, targetsOf } from "../../../bench/outages/targets";
 import { simulate } from "../../../kit/cloud/simulate";
-import type * as DropIn from "../../../src/dropIn/profileStore";
+import * as Baton from "../../../src";
 import { must, same } from "../assertions";
-import { released, releasedModule } from "../releases/builds";
+import { released, releasedDropIn } from "../releases/builds";
 
 const CASES: ReadonlyArray<Pick<OutageCase, "trouble" | "event">> = [
 	{ trouble: "MemoryStore down", event: "crash" },
@@ -42,17 +42,16 @@ export = () => {
 				);
 			});
 
-			it(`${title}: a mix with release 7bb660d2 loses no more than two servers of that release [long]`, () => {
-				const { create } = releasedModule("7bb660d2", "dropIn", "profileStore") as typeof DropIn;
+			it(`${title}: a mix with the last release loses no more than two servers of that release [long]`, () => {
+				const { create } = releasedDropIn("profileStore");
 				const old =
 					library === "DataDriver"
-						? onDriver(released("7bb660d2"))
+						? onDriver(released())
 						: onProfileStore(({ platform }) => create(platform));
 				// Long enough that the bound needs saves during a MemoryStore outage.
 				const isMemory = plan.trouble.sub(1, 6) === "Memory";
 				const longer = isMemory ? { ...plan, troubleSeconds: 150 } : plan;
-				// That release saves every minute while MemoryStore fails, so its loss depends on the moment of the crash.
-				const limit = isMemory ? 65 : playCase(longer, 2, old).lostSeconds + 3;
+				const limit = playCase(longer, 2, old).lostSeconds + 3;
 				for (const [first, second] of [
 					[old, today],
 					[today, old],
@@ -96,9 +95,14 @@ export = () => {
 		});
 	}
 
-	it("the outage benchmark detects the dupes that release 7bb660d2 had [long]", () => {
+	it("the outage benchmark detects the dupes of a driver without the write-ahead log [long]", () => {
 		const plan: OutageCase = { ...CASES[0], troubleSeconds: 150, players: 12, pace: "calm" };
-		const result = playCase(plan, 1, onDriver(released("7bb660d2")));
+		class DataDriver<T extends object> extends Baton.DataDriver<T> {
+			public constructor(options: Baton.DriverOptions<T>) {
+				super({ ...options, tails: false });
+			}
+		}
+		const result = playCase(plan, 1, onDriver({ ...Baton, DataDriver } as unknown as typeof Baton));
 		must(result.duplicated + result.destroyed > 0, "no pet is duplicated or destroyed");
 		must(missesOf(result, targetsOf(plan, false)).size() >= 3, "the targets are met");
 	});

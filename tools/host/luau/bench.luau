@@ -44,7 +44,7 @@ local function newBuild(release: string?)
 	local model = servers.library(1, log)
 	local runtime = model.require(model.find("ReplicatedStorage", "include", "RuntimeLib"))
 	local top = model.find("ServerScriptService", "Baton")
-	local root = if release then model.find("ReplicatedStorage", "include", "earlier", release) else top.src
+	local root = if release then model.find("ReplicatedStorage", "include", "released", release, "src") else top.src
 	return function(...)
 		-- A release is compiled as a package, whose modules get their runtime from the importer.
 		return runtime.import(top, root, ...)

@@ -1,5 +1,4 @@
--- Returns the fixed seeds of a module that only `npm run test:all` plays. It goes by their titles, so that it also
--- applies to the last release's specs.
+-- Returns the fixed seeds of a module that only `npm run test:all` plays. It goes by their titles.
 
 local TITLE = "games with random faults keep every rule, seed"
 -- How many seeds of each file `npm test` and `npm run test:rest` play between them.

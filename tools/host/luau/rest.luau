@@ -1,7 +1,6 @@
 -- Returns the specs of a module that `npm run test:rest` omits: those that `npm test` has run, and the later seeds.
 
 local laterSeeds = import("laterSeeds")
-local notDeferred = import("deferred")
 local quick = import("quick")
 
 type Spec = { name: string, callback: () -> () }
@@ -9,7 +8,7 @@ type Spec = { name: string, callback: () -> () }
 return function(specs: { Spec }): { Spec }
 	local long: { Spec } = quick(specs)
 	local done: { Spec } = laterSeeds(specs)
-	for _, spec in notDeferred(specs) do
+	for _, spec in specs do
 		if not table.find(long, spec) then
 			table.insert(done, spec)
 		end

@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { type Double, type DoubleEnd, startDouble } from "../../../../tools/cloud/double.ts";
 import { EmulatedTasks, type EmulationOptions } from "../../../../tools/cloud/emulatedTasks.ts";
 import { findTarget } from "../../../../tools/cloud/findTarget.ts";
 import { playEmulated, playLive } from "../../../../tools/cloud/live.ts";
-import { buildInput, buildTree, PACKAGES } from "../../../../tools/cloud/liveInput.ts";
+import { buildInput, buildTree } from "../../../../tools/cloud/liveInput.ts";
 import { type LiveReport, reportOf } from "../../../../tools/cloud/liveReport.ts";
 import { OpenCloud } from "../../../../tools/cloud/openCloud.ts";
-import { compileReleases, lackOf, type Release, releaseBuild } from "../../../../tools/lib/releases.ts";
 import { fromRoot } from "../../../../tools/lib/root.ts";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { makeLuauPackage } from "../../../../tools/release/luauPackage.ts";
 import { builtModel } from "../builds.ts";
 
 const FOLDER = fromRoot("build", "tasks-check");
@@ -275,23 +275,29 @@ for (const [switches, patterns] of OTHER_CLOUDS) {
 		withExperience({ switches }, async ({ check }) => assertFails(await check(), patterns)));
 }
 
-/** The last release whose loads wait for the cache of `UpdateAsync`. */
-const SLOW_RELEASE: Release = "2e3cb52";
+/** Builds the input of the tasks with a broken Baton, which runs `luau` before each DataStore request. */
+async function brokenInput(luau: string): Promise<string> {
+	const source = join(FOLDER, "broken");
+	makeLuauPackage(source);
+	const file = join(source, "backend", "cachedKeys.luau");
+	const [head, rest] = readFileSync(file, "utf8").split(/(?<=function CachedKeys:begin\(key\))/);
+	assert.ok(rest !== undefined, `${file} has no method begin`);
+	writeFileSync(file, `${head}\n${luau}\n${rest}`);
+	return buildInput(join(FOLDER, "brokenInput.rbxm"), await buildTree(`${source}.rbxm`, { $path: source }));
+}
 
-test(`test:live fails on the slow hop of ${SLOW_RELEASE}`, async (t) => {
-	if ((await compileReleases()).includes(SLOW_RELEASE)) return t.skip(lackOf(SLOW_RELEASE));
-	const entry = join(FOLDER, "entry.luau");
-	writeFileSync(
-		entry,
-		`return require(game:GetService("ReplicatedStorage").include.RuntimeLib).import(script, script.out)`,
-	);
-	const tree = { $path: entry, out: { $path: releaseBuild(SLOW_RELEASE) }, node_modules: PACKAGES };
-	const input = await buildInput(join(FOLDER, "slow.rbxm"), await buildTree(join(FOLDER, "release.rbxm"), tree));
+test("test:live fails on the slow hops of a build that waits for the cache of UpdateAsync to expire", async () => {
+	const input = await brokenInput("if self.keys[key] then task.wait(self.keys[key].endedAt + 4 - self.clock()) end");
 	const patterns = [
-		/^Baton: a hop, the holder releases: 4\.\d\d s \(OVER [12]\.\d\d s/,
-		/^Baton: a hop, the holder is asked: 4\.\d\d s \(OVER/,
-		/^The drop-in: a hop, the holder is asked: [4-7]\.\d\d s \(OVER/,
-		/^A withdrawal that the other server has just covered: refused/,
+		/^Baton: a hop, the holder releases: [4-9]\.\d\d s \(OVER [12]\.\d\d s/,
+		/^Baton: a hop, the holder is asked: [4-9]\.\d\d s \(OVER/,
+		/^The drop-in: a hop, the holder is asked: [4-9]\.\d\d s \(OVER/,
 	];
+	await withExperience({}, async ({ check }) => assertFails(await check(), patterns, false), input);
+});
+
+test("test:live fails on a build that trusts the cache of UpdateAsync", async () => {
+	const input = await brokenInput("do return function() return false end end");
+	const patterns = [/^A withdrawal that the other server has just covered: refused/];
 	await withExperience({}, async ({ check }) => assertFails(await check(), patterns, false), input);
 });

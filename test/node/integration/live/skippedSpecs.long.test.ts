@@ -12,7 +12,7 @@ return function()
 	it("boots", function() host.boot() end)
 	it("serves", function() host.startWebServer("enforcing") end)
 	it("makes a Cloud", function() require(Baton.kit.api.host).hostOfSpecs() end)
-	it("loads a release", function() require(script.Parent.builds).released("0c1bb75") end)
+	it("loads the last release", function() require(script.Parent.builds).released() end)
 	describe("a group", function() host.boot() end)
 end`;
 
@@ -24,7 +24,7 @@ test("a task skips each spec that needs the host or a missing release, and fails
 			"- a boots: skipped, needs the Node host",
 			"- a serves: skipped, needs the Node host",
 			"- a makes a Cloud: skipped, needs the Node host",
-			"- a loads a release: skipped, needs a release that is not in this place",
+			"- a loads the last release: skipped, needs the last release",
 			"✖ a a group",
 			"1 passed, 1 failed, 4 skipped",
 		],
