@@ -1,7 +1,6 @@
 import { defineConfig } from "vitepress";
 import { PAGES } from "../../tools/docs/referenceEntries.ts";
 import { groupCode } from "./codeGroups.mts";
-import { writeForwards } from "./forwards.ts";
 import { writeLlmsText } from "./llms.ts";
 import { SEARCH } from "./search.ts";
 import { labelTables } from "./tableLabels.ts";
@@ -150,17 +149,12 @@ export default defineConfig({
 	base: new URL(url, "http://localhost").pathname,
 	lastUpdated: false,
 	markdown: { config: (markdown) => markdown.use(groupCode).use(labelTables) },
-	// A signpost for readers of the repository. The site forwards that address.
-	srcExclude: ["live-check.md"],
 	// GitHub would show front matter as a table, so the pages have none.
 	transformPageData: ({ relativePath }) => {
 		if (relativePath === "index.md") return { frontmatter: { layout: "home", pageClass: "home" } };
 		return relativePath.startsWith("reference/") ? { frontmatter: { outline: [2, 3] } } : undefined;
 	},
-	buildEnd: (site) => {
-		writeForwards(site.outDir);
-		writeLlmsText(site, [...MANUAL, REFERENCE], url);
-	},
+	buildEnd: (site) => writeLlmsText(site, [...MANUAL, REFERENCE], url),
 	themeConfig: {
 		search: { provider: "local", options: { miniSearch: SEARCH } },
 		nav: [

@@ -10,7 +10,7 @@ import { runTestFile } from "../suite/run.ts";
 
 const USAGE = `npm run docs              builds the manual as a site, with the API reference and the playground
 npm run docs -- --serve   also serves it on this computer, until Ctrl+C
-npm run docs -- --check   also tests its search, tabs and redirects in Chromium
+npm run docs -- --check   also tests its search and tabs in Chromium
 npm run docs -- --write   only generates the reference and docs/warnings.md from the source`;
 
 const { values } = readArguments(USAGE, process.argv.slice(2), {

@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import type { Page } from "playwright-core";
-import { MOVED_PAGES } from "../../../docs/.vitepress/moved.ts";
-import { MOVED_ENTRIES } from "../../../docs/.vitepress/movedEntries.ts";
 import { PAGES } from "../../../tools/docs/referenceEntries.ts";
 import { buildSite, serveSite } from "../../../tools/docs/site.ts";
 import { startChromium } from "../../../tools/playground/chromium.ts";
@@ -60,18 +58,6 @@ const FIRST_ENTRIES = {
 	save_failing: "warnings.html#save-failing",
 };
 
-/** A released address of each kind: a moved page or section, a section of a page in a folder, and entries. */
-const REDIRECTS = {
-	"crashes.html#cleanup": "internals/crashes.html#cleanup",
-	"guarantees.html#outages": "outages.html",
-	"internals/recovery.html#wills": "internals/commit-protocols.html#redo-records",
-	"reference.html#profile-edit-change-path": "reference/profile.html#profile-edit",
-	"incidents.html#compensate": "bulk-changes.html#compensate",
-	"getting-started.html#_4-handle-a-remote-and-wait-for-the-profile":
-		"getting-started.html#_4-wait-until-the-data-has-loaded",
-	"reference.html#id-1": "reference/messages.html#id",
-};
-
 /** Returns the address of a search's first result, without the leading slash. */
 async function firstResult(page: Page, site: string, term: string): Promise<string> {
 	await page.goto(`${site}glossary.html`, { waitUntil: "networkidle" });
@@ -120,41 +106,14 @@ test("the top bar leads to the reference with both languages", async () => {
 	assert.deepEqual(await tabs.allTextContents(), ["TypeScript", "Luau"]);
 });
 
-test("each entry of the reference is in its page's outline, and each forwarded anchor leads to one", async () => {
+test("each entry of the reference is in its page's outline", async () => {
 	const attributes = async (selector: string, name: string): Promise<Array<string | null>> =>
 		Promise.all((await page.locator(selector).all()).map((each) => each.getAttribute(name)));
-	const addresses = new Set<string>();
 	for (const name of Object.keys(PAGES)) {
 		await page.goto(`${site.url}reference/${name}.html`, { waitUntil: "networkidle" });
 		const anchors = (await attributes(".vp-doc :is(h2, h3)", "id")).map((id) => `#${id}`);
 		assert.deepEqual(await attributes(".VPDocAsideOutline .outline-link", "href"), anchors);
-		for (const anchor of ["", ...anchors]) addresses.add(name + anchor);
 	}
-	assert.deepEqual(
-		Object.values(MOVED_ENTRIES).filter((address) => !addresses.has(address)),
-		[],
-	);
-});
-
-test("released addresses redirect to their new pages", async () => {
-	for (const [from, to] of Object.entries(REDIRECTS)) {
-		await page.goto(site.url + from, { waitUntil: "commit" });
-		await page.waitForURL(site.url + to);
-	}
-});
-
-test("every moved page redirects to a page of the manual, and keeps the anchor", async () => {
-	for (const [from, to] of Object.entries(MOVED_PAGES)) {
-		await page.goto(`${site.url}${from}.html#top`, { waitUntil: "commit" });
-		await page.waitForURL(`${site.url}${to}.html#top`);
-		await page.waitForSelector(".vp-doc h1");
-	}
-});
-
-test("a released anchor also redirects on a page that is already open", async () => {
-	await page.goto(`${site.url}reference.html`, { waitUntil: "networkidle" });
-	await page.evaluate('location.hash = "profile-save"');
-	await page.waitForURL(`${site.url}reference/profile.html#profile-save`);
 });
 
 test("the playground links back to the manual", async () => {

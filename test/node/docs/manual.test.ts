@@ -6,7 +6,6 @@ import { test } from "node:test";
 import ts from "typescript";
 import { withCodeGroups } from "../../../docs/.vitepress/codeGroups.mts";
 import { writeLlmsText } from "../../../docs/.vitepress/llms.ts";
-import { addressNow } from "../../../docs/.vitepress/moved.ts";
 import { gamesFirst, wiringNames } from "../../../tools/docs/apiIndex.ts";
 import { blocksIn, pages } from "../../../tools/docs/blocks.ts";
 import { generateReference } from "../../../tools/docs/reference.ts";
@@ -46,24 +45,12 @@ void test("every link leads to a page, and to a heading of that page", () => {
 	assert.deepEqual(dead, []);
 });
 
-void test("the address of every released page and section still leads somewhere", () => {
-	const dead = read("test/node/docs/releasedAddresses.txt")
-		.match(/\S+/g)!
-		.filter((address) => {
-			const [page, section] = addressNow(address).split("#");
-			return !exists(`docs/${page!}.md`, section);
-		});
-	assert.deepEqual(dead, [], "enter these in docs/.vitepress/moved.ts");
-	// The released place for the check on Roblox prints this file's name.
-	assert.match(read("docs/live-check.md"), /\]\(internals\/live-check\.md\)/);
-});
-
 void test("the sidebar begins with the six pages to ship, and has every page", () => {
 	const linked = [...read("docs/.vitepress/config.mts").matchAll(/link: "\/(.*?)"/g)].map((match) => match[1]!);
 	assert.deepEqual(linked.slice(0, TO_SHIP.length), TO_SHIP);
 	linked.push(...Object.keys(PAGES).map((name) => `reference/${name}`));
 	const unlisted = pages().filter((page) => !linked.includes(page.replace(/^docs\/|(index)?\.md$/g, "")));
-	assert.deepEqual(unlisted, ["README.md", "example/market.md", "docs/index.md", "docs/live-check.md"]);
+	assert.deepEqual(unlisted, ["README.md", "example/market.md", "docs/index.md"]);
 });
 
 void test("the specs that the specification's page lists exist", () => {
