@@ -12,7 +12,7 @@ interface UndoCopy {
 	readonly Key: string;
 	readonly Id: string;
 	readonly Record: unknown;
-	/** The restore's result. Copies written by Baton 0.2.0 do not have it. */
+	/** The restore's result. Copies of format 3 do not have it. */
 	readonly Result?: FirstResult;
 }
 

@@ -18,10 +18,6 @@ const WORDS: Array<[word: string, value: unknown]> = [
 	["null", undefined],
 	["true", true],
 	["false", false],
-	// These are not valid JSON, but earlier kits wrote them, so existing specs may contain them.
-	["nan", 0 / 0],
-	["inf", math.huge],
-	["-inf", -math.huge],
 ];
 
 const NOT_FINITE = new Map<unknown, number>([

@@ -89,6 +89,7 @@ export function nodePlatform(http: NodeHttp, threads: Threads, warn: (text: stri
 	const nothing = setmetatable({}, { __index: () => unreachable }) as unknown;
 	return {
 		jobId: `desk-${http.GenerateGUID()}`,
+		placeId: 0,
 		isStudio: false,
 		dataStores: nothing as Platform["dataStores"],
 		messaging: nothing as Platform["messaging"],

@@ -111,6 +111,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 		this.task = createTaskLibrary(this.runner, scheduler, switches);
 		this.platform = {
 			jobId: this.jobId,
+			placeId: 0,
 			isStudio: this.isStudio,
 			dataStores: this.dataStores,
 			messaging: services.messaging,

@@ -19,8 +19,8 @@ export interface ServerEnv {
 }
 
 /**
- * Merges `.env` into the environment. Releases before 0.3.0 ignored that file, so it never overrides an existing
- * default database or token file. Throws a `UsageError`.
+ * Merges `.env` into the environment. It never overrides an existing default database or token file, since the server
+ * would then start on empty data. Throws a `UsageError`.
  */
 export function serverEnv(args: ReadonlyArray<string>, given: NodeJS.ProcessEnv): ServerEnv {
 	const isGiven = (name: string, option: string): boolean =>

@@ -14,14 +14,14 @@ export const VALUE_BYTES = 4_194_304;
 export const ENVELOPE_BYTES = 65_536;
 /** Largest game data of one record, in bytes of its JSON text. */
 export const DATA_BYTES = VALUE_BYTES - ENVELOPE_BYTES;
-/** The limit of the first release. It applies to a record for as long as its data exceed {@link DATA_BYTES}. */
+/** The limit of stored format 1. It applies to a record for as long as its data exceed {@link DATA_BYTES}. */
 export const FORMER_DATA_BYTES = VALUE_BYTES - 32_768;
 
 /** The key prefix of trade journals. */
 export const RESERVED_PREFIX = "CKTxn_";
 /** The prefix of the keys that test whether an HTTP API enforces preconditions. */
 export const PROBE_PREFIX = "CKProbe_";
-/** The one key that version 0.1 writes to learn the store's time. */
+/** The key that formats 1 and 2 wrote to learn the store's time. A store may still hold it, and it is no record. */
 export const CLOCK_KEY = "CKClock";
 /** Clock keys start with `PROBE_PREFIX`, because every version of Baton reserves it. */
 const CLOCK_PREFIX = `${PROBE_PREFIX}clock`;

@@ -17,7 +17,6 @@ export function prepareForRestarts<T extends object>(
 	slots: KeySlots<T>,
 ): void {
 	const { task: taskLibrary, restartScheduled, time } = context.store.platform;
-	if (restartScheduled === undefined) return;
 	restartScheduled.Connect(({ UnixTimestampMillis }) => {
 		const calmIn = math.max(0, UnixTimestampMillis / 1000 - time() - CALM_SECONDS);
 		const saving = math.min(SAVING_SECONDS, calmIn);

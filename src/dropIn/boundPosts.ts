@@ -83,7 +83,7 @@ export class BoundPosts implements Carrier {
 		private readonly records: Records,
 	) {
 		// A message that its sender keeps for later names this `place` as its destination. No driver's store has such a
-		// name, so older releases do not try to forward it.
+		// name, so no driver tries to forward it.
 		this.place = `${driver.core.parts.context.store.place}\nGlobalUpdates`;
 		this.context = driver.library;
 		if (!driver.id.isMock) carriersOf(driver.library.platform).set(this.place, this);

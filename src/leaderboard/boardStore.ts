@@ -88,7 +88,7 @@ export class BoardStore {
 		}
 		const zero = week * WEEK_FACTOR;
 		const value = zero + (score === "none" ? UNRANKED : encodeScore(WEEKLY, score));
-		if (hasPlayed || store.UpdateAsync === undefined) return store.SetAsync(key, value);
+		if (hasPlayed) return store.SetAsync(key, value);
 		store.UpdateAsync(key, (stored) => (stored !== undefined && stored >= zero + UNRANKED ? value : undefined));
 	}
 

@@ -2,9 +2,11 @@
  * The Roblox services, clocks and threads that Baton uses. Tests pass a driver an emulated platform. Per-server state,
  * such as the list of drivers, is stored on the platform, so one test can run several servers.
  */
-export interface Platform extends MayLack<OptionalMembers> {
+export interface Platform {
 	/** `game.JobId`: unique per server, `""` in Studio. */
 	readonly jobId: string;
+	/** `game.PlaceId`. */
+	readonly placeId: number;
 	/** `RunService:IsStudio()`. */
 	readonly isStudio: boolean;
 	readonly dataStores: DataStoresService;
@@ -33,30 +35,8 @@ export interface Platform extends MayLack<OptionalMembers> {
 		GetAttribute(name: string): unknown;
 		SetAttribute(name: string, value: number | undefined): void;
 	};
-}
-
-/**
- * Members that a custom platform may omit. The first release did not have them, and code written for the second uses
- * them unchecked. They are therefore optional to implement, but not typed as undefined when read: TypeScript adds no
- * `undefined` to a mapped member that mentions `void`. Baton must check for them without the compiler's help.
- */
-type MayLack<T, Optional = Partial<T>> = { [K in keyof Optional]: T[K & keyof T] | (T[K & keyof T] & void) };
-
-interface OptionalMembers {
-	/** `game.PlaceId`. */
-	readonly placeId: number;
 	/** `game.ServerRestartScheduled`: Roblox will restart this server soon. */
 	readonly restartScheduled: RobloxSignal<(restartTime: RestartTime) => void>;
-}
-
-interface OrderedStores {
-	/** Leaderboards and `fromDataStore2` need it. */
-	GetOrderedDataStore(name: string, scope?: string): OrderedStore;
-}
-
-interface KeyListing {
-	/** Required for calls that list keys, such as `driver.erase`. */
-	ListKeysAsync(prefix?: string, pageSize?: number, cursor?: string, excludeDeleted?: boolean): KeyPages;
 }
 
 /** The functions of Roblox's `task` library that Baton uses. */
@@ -93,8 +73,9 @@ export interface RestartTime {
 }
 
 /** `DataStoreService`. */
-export interface DataStoresService extends MayLack<OrderedStores> {
+export interface DataStoresService {
 	GetDataStore(name: string, scope?: string): Store;
+	GetOrderedDataStore(name: string, scope?: string): OrderedStore;
 }
 
 /** `DataStoreGetOptions`. */
@@ -115,7 +96,7 @@ export interface KeyInfo {
 export type TransformReturn = LuaTuple<[newValue: unknown, userIds?: Array<number>, metadata?: object]>;
 
 /** A standard `DataStore`. Every method yields and throws when the call fails. */
-export interface Store extends MayLack<KeyListing> {
+export interface Store {
 	GetAsync(key: string, options?: ReadOptions): LuaTuple<[value: unknown, info: KeyInfo | undefined]>;
 	UpdateAsync(
 		key: string,
@@ -131,13 +112,13 @@ export interface Store extends MayLack<KeyListing> {
 	): VersionPages;
 	GetVersionAsync(key: string, version: string): LuaTuple<[value: unknown, info: KeyInfo | undefined]>;
 	GetVersionAtTimeAsync(key: string, timestamp: number): LuaTuple<[value: unknown, info: KeyInfo | undefined]>;
+	ListKeysAsync(prefix?: string, pageSize?: number, cursor?: string, excludeDeleted?: boolean): KeyPages;
 }
 
 /** `OrderedDataStore`: whole numbers by key. Every method yields and throws. */
 export interface OrderedStore {
 	SetAsync(key: string, value: number): void;
-	/** If omitted, sending a message to an offline player adds that player to weekly leaderboards. */
-	UpdateAsync?(key: string, transform: (value: number | undefined) => number | undefined): void;
+	UpdateAsync(key: string, transform: (value: number | undefined) => number | undefined): void;
 	RemoveAsync(key: string): void;
 	GetSortedAsync(ascending: boolean, pageSize: number, minValue?: number, maxValue?: number): ScorePages;
 }

@@ -53,10 +53,7 @@ export interface StoredTail {
 	 * 0.3.0 ignore it.
 	 */
 	readonly W?: PlayedWeek;
-	/**
-	 * The profile's part of a redo record: its latest data during a late commit (rule E7). Releases before 0.4.0 ignore
-	 * it.
-	 */
+	/** The profile's part of a redo record: its latest data during a late commit (rule E7). */
 	readonly N?: StoredRedoPart;
 }
 

@@ -66,7 +66,7 @@ export function replicate<T extends object>(
 			2,
 		);
 	shareClientModule();
-	// A released game's function may have an optional second parameter of its own.
+	// Without `withPlayer`, the function may have an optional second parameter of its own.
 	const view: typeof pick = options.withPlayer === true ? pick : (data) => (pick as Callback)(data);
 	// Start in one of Baton's threads, so that the connections outlive the calling script.
 	driver.platform.task.spawn(() =>

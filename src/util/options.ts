@@ -26,28 +26,30 @@ export const textUpTo = (bytes: number): Rule =>
 export const oneOf = (...choices: Array<string>): Rule =>
 	mustBe(`"${choices.join('" or "')}"`, (value) => choices.includes(value as string));
 
-/** A message for each option of the call `what` that is unknown or wrong. Pure. */
-export function optionProblems<O extends object>(what: string, options: O, rules: Rules<O>): Array<string> {
-	if (!typeIs(options, "table")) {
-		const names = [...(rules as unknown as Map<string, Rule>)].map(([name]) => name).sort();
-		return [`Baton: ${what} takes a table of options, not ${typeOf(options)}. Its options are ${names.join(", ")}`];
-	}
-	const byName = rules as unknown as ReadonlyMap<string, Rule>;
-	const problems = new Array<string>();
-	for (const [name, value] of options as unknown as ReadonlyMap<string, unknown>) {
-		const problem = byName.get(name)?.(value);
-		if (problem !== undefined) problems.push(`Baton: ${what}: option "${name}" ${problem}`);
-		if (byName.has(name)) continue;
-		const known = [...byName].map(([each]) => each).sort();
-		// ProfileStore and Lyra use that name for the defaults.
-		const hint = name === "template" && byName.has("defaults") ? 'use "defaults"' : "check its spelling";
-		problems.push(`Baton: ${what} has no option "${name}"; ${hint}: it has ${known.join(", ")}`);
-	}
-	return problems;
-}
-
 /** Throws if an option is unknown or invalid. `level` is the stack level to blame, counted from the caller. */
 export function checkOptions<O extends object>(what: string, options: O, rules: Rules<O>, level: number): void {
-	const [problem] = optionProblems(what, options, rules);
-	if (problem !== undefined) error(problem, level + 1);
+	const problem = problemOf(options, rules as unknown as ReadonlyMap<string, Rule>);
+	if (problem !== undefined) error(`Baton: ${what}${problem}`, level + 1);
+}
+
+/** Says what is wrong with the options, in words that follow the name of the call. Pure. */
+function problemOf(options: unknown, rules: ReadonlyMap<string, Rule>): string | undefined {
+	const known = (): string =>
+		[...rules]
+			.map(([name]) => name)
+			.sort()
+			.join(", ");
+	if (!typeIs(options, "table"))
+		return ` takes a table of options, not ${typeOf(options)}. Its options are ${known()}`;
+	for (const [name, value] of options as ReadonlyMap<string, unknown>) {
+		const rule = rules.get(name);
+		if (rule === undefined) {
+			// ProfileStore and Lyra use that name for the defaults.
+			const hint = name === "template" && rules.has("defaults") ? 'use "defaults"' : "check its spelling";
+			return ` has no option "${name}"; ${hint}: it has ${known()}`;
+		}
+		const problem = rule(value);
+		if (problem !== undefined) return `: option "${name}" ${problem}`;
+	}
+	return undefined;
 }

@@ -1,4 +1,4 @@
-// Durations in seconds that several files or other servers rely on. Servers of earlier releases assume the same values.
+// Durations in seconds that several files or other servers rely on. Servers of the last release assume the same values.
 // `test/specs/util/timing.spec.ts` checks the relations between them.
 
 /** A timer may wake this much early. */

@@ -117,13 +117,9 @@ export class Roster {
 		return math.floor((spills.now() ?? spills.platform.time()) + seconds);
 	}
 
-	/**
-	 * Runs `body` with a timeout. `key` is the one that it writes, or empty for a read. Returns undefined if it fails,
-	 * or if a custom platform has no ordered stores.
-	 */
+	/** Runs `body` with a timeout. `key` is the one that it writes, or empty for a read. Returns undefined if it fails. */
 	private call<R>(key: string, body: (roster: OrderedStore) => R, waiting: Waiting = "caller"): R | undefined {
 		const { spills } = this;
-		if (spills.platform.dataStores.GetOrderedDataStore === undefined) return undefined;
 		const send = (): Result<R> => ok(body(spills.platform.dataStores.GetOrderedDataStore(ROSTER_NAME)));
 		const access = { service: "OrderedDataStore", store: ROSTER_NAME, isWrite: key !== "" } as const;
 		const answer = spills.within("the request", key, waiting, send, access);

@@ -235,7 +235,7 @@ export function noteRefusal(store: Store, jobId: string, profile: LockedKey): Re
 
 /**
  * Removes an erased player's changes from a server's spill log, and lists their lock token in the field `E`, so that no
- * write in flight restores them. A log from before 0.3.0 has no `E`, and is closed to its owner's writes instead.
+ * write in flight restores them. A log of format 3 has no `E`, and is closed to its owner's writes instead.
  * Yields. Errors: `roblox`.
  */
 export function eraseFromSpill(store: Store, jobId: string, profile: LockedKey, closer: string): Result<undefined> {

@@ -78,15 +78,4 @@ export const transactions: ReadonlyArray<RuleMutant> = [
 				: { ...wanted, Pending: { ...Pending, Shared: [Pending.Shared[0]] } };
 		}),
 	},
-	{
-		name: "a server of version 0.1 may apply a shared commit without its ids",
-		rules: ["6.9"],
-		scriptedOnly: "no game runs an earlier release",
-		breaks: writesRecord((wanted) => {
-			const { Pending, Meta } = wanted;
-			return Pending?.Shared === undefined
-				? wanted
-				: { ...wanted, Pending: { ...Pending, Migrations: Meta.Migrations } };
-		}),
-	},
 ];

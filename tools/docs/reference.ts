@@ -18,7 +18,7 @@ The package also exports Baton's building blocks, which few games need: \`Handof
 function markdownOf(node: ts.NamedDeclaration): string | undefined {
 	const comment = ts.getJSDocCommentsAndTags(node).find(ts.isJSDoc)?.getText();
 	const isHidden = (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) !== 0;
-	if (comment === undefined || isHidden || /@internal|@deprecated/.test(comment)) return undefined;
+	if (comment === undefined || isHidden || comment.includes("@internal")) return undefined;
 	return comment
 		.replace(/^\/\*\*|\*\/$|^[\t ]*\* ?(?!\/)/gm, "")
 		.replace(/```[^]*?```/g, "")

@@ -17,13 +17,6 @@ export function readTime(text: string, now = Date.now()): Date {
 	if (time === undefined || Number.isNaN(time.getTime())) {
 		throw new UsageError(`"${text}" is not a time; write 30m, 2h, 3d, or 2026-12-17T18:00Z`);
 	}
-	const utc = /^[\d-]{10}$/.test(text) ? new Date(text) : time;
-	if (utc.getTime() !== time.getTime()) {
-		process.emitWarning(
-			`${text} is read as midnight on this computer, which is ${time.toISOString()}. Version 0.1.0 read it as ${utc.toISOString()}. Write one of these to be sure`,
-			"BatonWarning",
-		);
-	}
 	if (time.getTime() > now)
 		throw new UsageError(`${text} is in the future; give a past time, such as 2h for two hours ago`);
 	return time;

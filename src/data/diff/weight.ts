@@ -2,7 +2,7 @@
 //!optimize 2
 import { Patch } from "../patchFormat";
 
-/** Older servers cannot read a `FinePatch` (form 2), so one is used only if it saves this many bytes. */
+/** A `FinePatch` (form 2) takes more work to find and to apply, so one is used only if it saves this many bytes. */
 export const LEAST_GAIN = 128;
 /** The approximate overhead of one piece in a list's patch. */
 export const PIECE_BYTES = 16;

@@ -78,8 +78,8 @@ export class DropInWait implements LockWaiter {
 			if (observer!.isAlive(lock.JobId) === true) {
 				this.aliveAt = now;
 				// The holder is running, so its lock is not taken, but it has not reacted to the release requests.
-				// Repeat the request by ProfileStore's protocol, through the record, since older releases of Baton look
-				// for it only there.
+				// Repeat the request by ProfileStore's protocol, through the record, which the holder's next save reads
+				// even if MessagingService and its request box fail.
 				order.ask(record!, at, () => {});
 				return 0;
 			}

@@ -14,7 +14,7 @@ const INBOX_LIMIT: Limit = { messages: 75, bytes: 22 * 1024 };
 
 /**
  * The `Name` under which a sender's inbox keeps a transaction's message that the recipient's record has rejected, for
- * example because its inbox was full (rule E11). Earlier releases have no handler for it, and leave it in the inbox.
+ * example because its inbox was full (rule E11).
  */
 export const KEPT = "CKKept";
 

@@ -34,11 +34,9 @@ print(player.UserId + profile.data.coins)
 print(profile.data.gems) -- refused
 
 profile.onChanged:connect(function() end):Destroy()
-local event: Baton.Subscribable<Data, Data> = profile.onChanged
-local connections: { Baton.SignalConnection } = { connection, event:connect(function() end) }
-local function disconnect(_: Baton.SignalConnection) end
-local custom: Baton.SignalConnection = { connected = true, Connected = true, disconnect = disconnect, Disconnect = disconnect }
-table.insert(connections, custom)
+local event: Baton.BatonSignal<Data, Data> = profile.onChanged
+local connections: { Baton.BatonConnection } = { connection }
+table.insert(connections, event:connect(function() end))
 
 local stop = playerData:observe(function(_, own)
 	print(own.data.gems) -- refused

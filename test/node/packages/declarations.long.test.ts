@@ -8,7 +8,7 @@ import { fromRoot, root } from "../../../tools/lib/root.ts";
 
 /** The interfaces that programs supply. */
 const INPUTS =
-	/Options$|^(TransactionConfig|Platform|Backend|Kernel.*|SchedulerLike|HandoffDriver|Legacy.*|Migration|SecretHeader|ErrorDetails|ReadRecord|RecordInfo|Answer|Chaos|DataSource|Fault|WebResponse)$/;
+	/Options$|^(Platform|Backend|Kernel.*|SchedulerLike|HandoffDriver|Legacy.*|Migration|SecretHeader|ErrorDetails|ReadRecord|RecordInfo|Answer|Chaos|DataSource|Fault|WebResponse)$/;
 
 /** The handles that only Baton creates. A game may implement any other exported interface. */
 const OUTPUTS = /^((Lockless|Service|Store)?Profile|ServiceStore|StoreOfProfiles|TransactionContext|ChaosPlayer)$/;

@@ -242,23 +242,14 @@ test("drafts and readonly data keep the shape of the game's types", () => {
 	);
 });
 
-test("Baton's connections have Destroy, and a game's own need none", () => {
+test("Baton's connections have Destroy", () => {
 	const code = `
-		import { onMetric, onWarning, SignalConnection, Subscribable } from "./index";
+		import { onMetric, onWarning } from "./index";
 		profile.onChanged.connect(print).Destroy();
 		profile.onSaved.Once(print).Destroy();
 		driver.onReady.Connect(print).Destroy();
 		driver.lockless("key").unwrap().onChanged.once(print).Destroy();
 		export const maid: Array<{ Destroy(): void }> = [onWarning.connect(print), onMetric.connect(print)];
-		const own: SignalConnection = { connected: true, Connected: true, disconnect() {}, Disconnect() {} };
-		class Own implements Subscribable<[]> {
-			connect() { return own; }
-			once() { return own; }
-			Connect() { return own; }
-			Once() { return own; }
-			Wait() { return $tuple(); }
-		}
-		export const events: Array<Subscribable<[]>> = [new Own(), profile.onSaved];
 	`;
 	assert.deepEqual(problemsOf([withProfile(code)]), [[]]);
 });
@@ -271,18 +262,6 @@ test("a trade that changes its data without editing gets an error that names the
 	const sources = statements.map((statement) => withProfile(`import { trade } from "./index"; ${statement}`));
 	for (const problems of problemsOf(sources)) {
 		assert.match(problems.join("\n"), /ReturnNewDataOrWrapInEditing/);
-		assert.doesNotMatch(problems.join("\n"), /Api01|overload/);
+		assert.doesNotMatch(problems.join("\n"), /overload/);
 	}
-});
-
-test("a trade has the result of api 0.1 for exactly those profiles, also in generic helpers", () => {
-	const helpers = `
-		import { Api01, trade, TradeResult, TransactionOutcome } from "./index";
-		declare const old: Profile<Data> & Api01;
-		export const plain: TradeResult = trade(old, old, (a, b) => [b, a], { id: "a" }).unwrap();
-		export const explicit: TradeResult = trade<Data>(old, old, (a, b) => [b, a]).unwrap();
-		export const swap01 = <P extends Profile<Data> & Api01>(a: P): TradeResult => trade(a, a, (x, y) => [y, x]).unwrap();
-		export const swap = <P extends Profile<Data>>(a: P): TransactionOutcome => trade(a, a, (x, y) => [y, x]).unwrap();
-		export const current: TransactionOutcome = trade<Data>(profile, profile, (a, b) => [b, a]).unwrap();`;
-	assert.deepEqual(problemsOf([withProfile(helpers)]), [[]]);
 });

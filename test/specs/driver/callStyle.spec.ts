@@ -3,7 +3,7 @@ import { create as createService } from "../../../src/dropIn/profileService";
 import { create as createStore } from "../../../src/dropIn/profileStore";
 import { Gallery } from "../../../src/client/gallery";
 import { Receiver } from "../../../src/client/receiver";
-import { must, thrownBy } from "../assertions";
+import { expectText, must, thrownBy } from "../assertions";
 import { play } from "../game";
 
 declare function newproxy(withMetatable: boolean): unknown;
@@ -101,6 +101,29 @@ export = () => {
 			callWithColon(createStore(platform), "New SetConstant", "Store", {});
 			const service = setmetatable({}, { __index: createService(platform) as never });
 			callWithColon(service, "GetProfileStore SetConstant", "Store", {});
+		}));
+
+	it("the error for an invalid argument or an unknown option names the caller's script", () =>
+		play((lobby) => {
+			const [profile, { driver }] = [lobby.load(), lobby];
+			const [{ platform }, other] = [lobby.server, lobby.another("Other").driver];
+			const unknown = { misspelled: true } as never;
+			const misuses: ReadonlyArray<() => unknown> = [
+				() => new Baton.DataDriver({ name: "", defaults: {}, platform }),
+				() => new Baton.DataDriver({ name: "Old", defaults: {}, platform, api: "0.1" } as never),
+				() => new Baton.Handoff(platform, unknown),
+				() => Baton.trade(profile, 5 as never, () => false),
+				() => Baton.trade(profile, profile, () => false, unknown),
+				() => Baton.transaction([], () => false),
+				() => Baton.transaction([profile], () => false, unknown),
+				() => Baton.leaderboard(driver, "Coins", () => 1, unknown),
+				() => Baton.fromLapis(() => 1, unknown),
+				() => Baton.fromProfileStore(() => 1, unknown),
+				() => Baton.fromDataStore2("Old", () => 1, unknown),
+				() => other.message("gift", (data) => data, unknown),
+			];
+			for (const misuse of misuses)
+				expectText(lobby.run(() => thrownBy(misuse)).split(": Baton: ")[0], "callStyle.spec:");
 		}));
 
 	it("the check for dot calls accepts subclasses, proxies and an explicit self argument", () =>

@@ -1,6 +1,6 @@
 import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
-import { World, WorldOptions } from "../../../kit/cloud/world";
+import { World } from "../../../kit/cloud/world";
 import { health } from "../../../src";
 import { dataStoreBackend } from "../../../src/backend/dataStore";
 import { Store, StoreClock } from "../../../src/backend/store";
@@ -90,21 +90,6 @@ export = () => {
 				world.wait(100);
 				expectText(warningsOf(lobby).join(), '"Viewed" has been deleted', '"Listed" has been deleted');
 				same(statusOf(lobby), "ok", "the status");
-			});
-		});
-
-		it("is not logged on a platform that has no ordered stores", () => {
-			const connect: WorldOptions["connect"] = ({ dataStores }) => ({
-				dataStores: {
-					GetDataStore(name: string, scope?: string) {
-						return dataStores.GetDataStore(name, scope);
-					},
-				},
-			});
-			simulate({ connect }, (world) => {
-				const lobby = startPlaying(world);
-				world.wait(600);
-				same(warningsOf(lobby).join(), "", "the warnings");
 			});
 		});
 

@@ -96,6 +96,16 @@ export = () => {
 			});
 		});
 
+		it("returns a player's unsaved changes from another server, even if the read takes 25 s", () => {
+			playWith({}, (lobby, world) => {
+				lobby.set(lobby.join().profile, 5);
+				world.wait(5);
+				const reader = new Game(world).attach();
+				reader.fault({ op: "GetAsync", effect: "delay", seconds: 25 });
+				expect(reader.run(() => reader.driver.peek(7)).unwrap()?.coins).to.equal(5);
+			});
+		});
+
 		it("works after close", () => {
 			scene((lobby, world) => {
 				put(world, recordWith({ coins: 1 }));

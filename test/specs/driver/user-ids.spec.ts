@@ -64,6 +64,31 @@ export = () => {
 			});
 		});
 
+		it("finds an online player's profile if the key option reads the Player's name, and no offline one", () => {
+			playWith({ driver: { key: (player) => `u_${player.Name}` } }, (lobby, world) => {
+				lobby.driver.onSaved.connect(() => {});
+				const { player, profile } = lobby.join(7);
+				expect(lobby.run(() => lobby.driver.get(7))).to.equal(profile);
+				lobby.set(profile, 5);
+				lobby.server.leave(player);
+				world.wait(5);
+				expect(lobby.coins("u_Player7")).to.equal(5);
+				expect(lobby.server.warnings.size()).to.equal(0);
+				expect(failureOf(lobby.run(() => lobby.driver.load(7))).type).to.equal("invalid_key");
+				expect(lobby.warned('"Name" is unknown')).to.equal(1);
+			});
+		});
+
+		it("returns invalid_key instead of guessing if the key option reads a field that an offline user lacks", () => {
+			const key = (user: Player) => `${user.UserId}_slot${(user as { Slot?: number }).Slot ?? 1}`;
+			playWith({ driver: { key } }, (lobby, world) => {
+				world.store(STORE).set("9_slot1", recordOf(5));
+				expect(failureOf(lobby.run(() => lobby.driver.erase(9))).type).to.equal("invalid_key");
+				expect(lobby.coins("9_slot1")).to.equal(5);
+				expect(lobby.warned('"Slot" is unknown')).to.equal(1);
+			});
+		});
+
 		it("returns invalid_key, and warns with the user id, if the key option throws", () => {
 			playWith({ driver: { key: () => error("no slot") } }, (lobby) => {
 				expect(failureOf(lobby.run(() => lobby.driver.load(9))).type).to.equal("invalid_key");

@@ -3,7 +3,6 @@ import { BackendFactory } from "../../../src/backend/factory";
 import { httpBackend } from "../../../src/backend/http/http";
 import { memoryBackend } from "../../../src/backend/memory";
 import { MemoryRecords } from "../../../src/backend/memoryRecords";
-import { Store, StoreClock } from "../../../src/backend/store";
 import { LoadOptions } from "../../../src/driver/options";
 import { BatonError } from "../../../src/errors";
 import { StoredRecord } from "../../../src/record/types";
@@ -112,8 +111,7 @@ export = () => {
 	describe("the methods of Recovery", () => {
 		function recoveryOn(lobby: Game): Recovery {
 			const { platform } = lobby.server;
-			const backend = dataStoreBackend({ platform, store: STORE });
-			return new Recovery(new Store(STORE, platform, backend, new StoreClock(platform.clock)));
+			return new Recovery({ store: STORE, platform, backend: dataStoreBackend({ platform, store: STORE }) });
 		}
 
 		const held = { JobId: "elsewhere", Token: "theirs", Turn: 1, Seq: 1, Time: 0 };

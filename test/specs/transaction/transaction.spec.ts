@@ -3,11 +3,13 @@ import { Profile } from "../../../src/session/profile";
 import { DataDriver } from "../../../src/driver/dataDriver";
 import { LocklessProfile } from "../../../src/lockless/locklessProfile";
 import { MARKER_STORE } from "../../../src/recovery/markerStore";
+import { TransactionContext } from "../../../src/transaction/context";
 import { transaction } from "../../../src/transaction/transaction";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { roundsOf } from "../../../scenarios/cases/scenario";
 import { failureOf as errorOf, must } from "../assertions";
+import { play } from "../game";
 import { coreOf } from "../session/inside";
 import { FIVE, MIXED, Parties, Purse, TWO_LOCKED, TWO_LOCKLESS } from "./parties";
 
@@ -78,6 +80,17 @@ export = () => {
 				);
 				expect(result.unwrap()).to.equal("committed");
 				expect(writes(parties)).to.equal(1);
+			});
+		});
+
+		it("accepts any handle of a lockless key in get and set", () => {
+			play((lobby) => {
+				const [first, second] = [1, 2].map(() => lobby.driver.lockless("Bank").unwrap());
+				const add = (ctx: TransactionContext) => {
+					for (const handle of [second, first, second]) ctx.set(handle, { coins: ctx.get(handle).coins + 1 });
+				};
+				lobby.run(() => transaction([first], add)).unwrap();
+				expect(lobby.run(() => lobby.driver.peek("Bank")).unwrap()?.coins).to.equal(3);
 			});
 		});
 
