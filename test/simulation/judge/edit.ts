@@ -30,6 +30,8 @@ export interface Take {
 	/** True if the holder has released the lock itself. */
 	readonly isRelease: boolean;
 	readonly isOverwrite: boolean;
+	/** True if a replay of a redo record has fenced the lock. */
+	readonly isFence: boolean;
 	readonly call?: TraceCall;
 	/** When this write's transform last ran. */
 	readonly decidedAt: number;
@@ -70,6 +72,8 @@ export interface Edit {
 	overruledAt?: number;
 	/** True if the spill log has the edit only in a redo record. */
 	isSpilledInRedo?: boolean;
+	/** When the primary log last got the edit in a later generation than the spill's. */
+	supersededAt?: number;
 	/** The first acknowledged log write that had the edit, or else the last one. */
 	carrier?: TraceCall;
 	/** When the edit's own server removed it from the last log that had it, before the record had it. */

@@ -80,11 +80,25 @@ function isReplaced(checker: CheckerContext, { server, at: madeAt }: Edit, { at 
 	});
 }
 
+/**
+ * Returns true if the edit can still be recovered from the spill log. A redo record there no longer counts once a later
+ * generation has the edit in an ordinary tail, or a replay of a later generation has fenced one of its locks.
+ */
+function isInSpill({ trail }: CheckerContext, edit: Edit): boolean {
+	const { server, redoKeys, isSpilled = false, isSpilledInRedo = false, supersededAt = math.huge } = edit;
+	if (!isSpilled || !isSpilledInRedo) return isSpilled;
+	const isFenced = (key: string): boolean => {
+		const take = trail.takeOf(server, key);
+		if (take?.isFence !== true || take.at < supersededAt) return false;
+		return !trail.flushes.some((at) => at >= supersededAt && at <= (take.call ?? take).at - PROOF_SECONDS);
+	};
+	return redoKeys !== undefined && !redoKeys.some(isFenced);
+}
+
 /** Returns why the recovering server could not have read the tail with this edit. */
 function whyUnread(checker: CheckerContext, edit: Edit, take: Take): Exemption | undefined {
-	const { server, landed, enteredAt = math.huge, redoKeys } = edit;
-	// A redo record no longer counts once a later generation has the edit in an ordinary tail.
-	const isSpilled = edit.isSpilled === true && !(edit.isSpilledInRedo === true && redoKeys === undefined);
+	const { server, landed, enteredAt = math.huge } = edit;
+	const isSpilled = isInSpill(checker, edit);
 	const { by, decidedAt } = take;
 	// The release failed or timed out, the player rejoined, and the release was applied after all.
 	if (take.isRelease && take.call !== undefined) {

@@ -212,6 +212,7 @@ export class Trail {
 				by,
 				isRelease,
 				isOverwrite: overwrite !== undefined,
+				isFence: lock?.Seq === FENCED_SEQ,
 				call,
 				decidedAt: sentAt,
 				young: this.youngLocks(key, before!),
@@ -309,6 +310,7 @@ export class Trail {
 			if (!isInRedo && edit.landed !== undefined) this.onLanded(edit);
 			if (edit.carrier === undefined || !isAnswered(edit.carrier)) edit.carrier = call;
 			if (place === "primary") edit.enteredAt = now;
+			edit.supersededAt = ranks.primary > ranks.spill ? now : undefined;
 			// Its server has the lock again.
 			edit.lapse ??= edit.take;
 			edit.take = undefined;

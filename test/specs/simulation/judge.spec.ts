@@ -71,6 +71,13 @@ class Stage {
 		holder.run(() => pcall(() => map.UpdateAsync(holder.jobId, () => ({ V: 2, G: 1, T: { d: tails } }), 999)));
 	}
 
+	/** Copies the primary log to the spill, as this generation. */
+	public spill(G: number): void {
+		const { holder } = this;
+		const log = holder.run(() => holder.platform.memoryStores.GetHashMap(TAILS).GetAsync(holder.jobId)) as object;
+		holder.run(() => holder.dataStores.GetDataStore(TAILS).UpdateAsync(holder.jobId, () => $tuple({ ...log, G })));
+	}
+
 	/** Generations fail for so many seconds. */
 	public failFor(seconds: number): void {
 		const over = this.world.now() + seconds;
@@ -394,6 +401,22 @@ export = () => {
 				world.wait(1);
 				if (isWiped) world.services.memory.memory.flush();
 				stage.load(A, []);
+			});
+		});
+
+		it("a redo record in the spill may be missing only if a lost replay of a later generation fenced a partner", () => {
+			draws(0, 1, "was in the primary at", (generation, stage, world) => {
+				stage.edit();
+				stage.generation(A, [1], true, B);
+				stage.spill(generation);
+				stage.generation(A, [1], true, B);
+				stage.holder.crash();
+				world.wait(15);
+				stage.fence(B);
+				world.wait(1);
+				world.services.memory.memory.flush();
+				stage.load(A, []);
+				stage.other.platform.warn(`"${A}": its edits are dropped [edits_dropped]`);
 			});
 		});
 
