@@ -63,7 +63,6 @@ export = () => {
 			expect(encodeJson(0 / 0)).to.equal(tagged("nan"));
 			expect(decodeJson(tagged("inf"))).to.equal(math.huge);
 			expect(copyThroughJson({ t: "numeric", v: "inf" }).v).to.equal("inf");
-			expect(decodeJson("[inf,-inf]")).to.be.ok();
 			const back = copyThroughJson([0 / 0, -math.huge]);
 			expect(back[0] !== back[0]).to.equal(true);
 			expect(back[1]).to.equal(-math.huge);

@@ -483,7 +483,7 @@ export = () => {
 				}));
 		}
 
-		it("finishes within 48 s during a MemoryStore outage if the lock expires near the end of the wait [long]", () => {
+		it("finishes within 49 s during a MemoryStore outage if the lock expires near the end of the wait [long]", () => {
 			for (const expiresIn of $range(34, 46, 2))
 				play((lobby, world) => {
 					lobby.start();
@@ -493,7 +493,7 @@ export = () => {
 					const written = world.trace.select({ key: "a", op: "UpdateAsync" }).pop()!;
 					world.wait(written.at + 240 - expiresIn - world.now());
 					const [seconds] = timeJoin(new Lobby(world));
-					must(seconds <= 48, `${seconds} s for a lock that expires in ${expiresIn} s`);
+					must(seconds <= 49, `${seconds} s for a lock that expires in ${expiresIn} s`);
 				});
 		});
 

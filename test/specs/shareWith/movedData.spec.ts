@@ -328,7 +328,8 @@ export = () => {
 							note();
 						}
 					});
-					return records.join("\n");
+					// A lock's time depends on the latencies that the build has drawn.
+					return records.join("\n").gsub("Time=number:[%d.]+", "Time")[0];
 				};
 				same(recordsOf("today"), recordsOf("released"), "the records");
 			});
