@@ -72,7 +72,7 @@ class GuildServer extends GameServer {
 }
 
 function outcomeOf(result: Result<TransactionOutcome>): Outcome {
-	if (result.success) return result.value;
+	if (result.success) return result.value || "cancelled";
 	if (result.error.type === "undecided") return "unknown";
 	return result.error.type === "aborted" ? "aborted" : "refused";
 }

@@ -48,10 +48,7 @@ export interface StoredTail {
 	 * late or old copy of this flag is harmless.
 	 */
 	readonly R?: true;
-	/**
-	 * The player's week and final scores for a weekly leaderboard. It does not change the record, and releases before
-	 * 0.3.0 ignore it.
-	 */
+	/** The player's week and final scores for a weekly leaderboard. It does not change the record. */
 	readonly W?: PlayedWeek;
 	/** The profile's part of a redo record: its latest data during a late commit (rule E7). */
 	readonly N?: StoredRedoPart;

@@ -1,7 +1,7 @@
 import { defaultSwitches, Switches } from "../../kit/cloud/switches";
 import { World } from "../../kit/cloud/world";
 
-// The runners load this module before any spec. It is not a helper, because editing one reruns the released specs.
+// The runners load this module before any spec.
 (defaultSwitches as Writable<Switches>).engineRules = true;
 
 export = () => {

@@ -116,6 +116,6 @@ function commit({ sides: [a, b] }: OpenTrade): string {
 	if (first === undefined || second === undefined) return "No trade: a player's data is not loaded";
 	const result = exchange({ profile: first, offer: a.offer }, { profile: second, offer: b.offer });
 	if (!result.success) return explain(result.error);
-	if (result.value === "cancelled") return "No trade: an inventory is full, or part of an offer is gone or equipped";
+	if (result.value === false) return "No trade: an inventory is full, or part of an offer is gone or equipped";
 	return "The trade is complete";
 }

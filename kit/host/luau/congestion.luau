@@ -1,5 +1,5 @@
 -- Lets chaos delay the game's trades and transactions at the point where Baton would, by wrapping `Backpressure.wait`
--- of src/transaction/backpressure.ts. Releases before 0.6.0 and other libraries have no such module, and are unaffected.
+-- of src/transaction/backpressure.ts. Other libraries have no such module, and are unaffected.
 
 type Call = { lockedUntil: number?, isCancelled: () -> boolean }
 type Delay = (isCancelled: () -> boolean) -> boolean

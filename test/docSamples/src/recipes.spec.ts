@@ -39,7 +39,7 @@ export = () => {
 			for (const crashAt of $range(1, 6)) {
 				const { cloud, first, second, ann, recipeOn, dataOf } = start("giftedProduct");
 				const { sendGift } = recipeOn(first);
-				expect(first.run(() => sendGift(ann.player, 2))).to.equal("cancelled");
+				expect(first.run(() => sendGift(ann.player, 2))).to.equal("no token");
 				for (const _ of $range(1, 2)) expect(ann.buy(7654321, "P1")).to.equal("PurchaseGranted");
 				for (const id of [...NO_AMOUNTS, 1e300])
 					expect(first.run(() => sendGift(ann.player, id))).to.equal("invalid");

@@ -11,7 +11,7 @@ interface Party {
 export function exchange({ profile: from, offer }: Party, { profile: to }: Party) {
 	const itemId = offer.items[0]?.id;
 	const item = from.data.items.find(({ id }) => id === itemId && id !== from.data.equipped);
-	if (item === undefined) return { success: true, value: "cancelled" };
+	if (item === undefined) return { success: true, value: false };
 	to.update((data) => ({ ...data, items: [...data.items, item] }));
 	to.save();
 	from.update((data) => ({ ...data, items: data.items.filter(({ id }) => id !== itemId) }));

@@ -8,6 +8,7 @@ import { Result } from "../../../src/result";
 import { editing } from "../../../src/session/edits/editing";
 import { Profile } from "../../../src/session/profile";
 import { Transactable } from "../../../src/transaction/context";
+import { TransactionOutcome } from "../../../src/transaction/options";
 import { trade } from "../../../src/transaction/trade";
 import { transaction } from "../../../src/transaction/transaction";
 import { runsAtOnce } from "../common/runsAtOnce";
@@ -297,7 +298,7 @@ export class PetShop {
 		for (const key of keys) edits.made(this.server, key, act.id, COMMIT);
 	}
 
-	private tell(act: Act, answer: Result<string>): void {
+	private tell(act: Act, answer: Result<TransactionOutcome>): void {
 		const said = answer.success ? answer.value : answer.error.type;
 		act.told = said === "committed" ? "committed" : said === "undecided" ? "unknown" : "failed";
 		this.ledger.edits.commits.answered(this.spans.get(act), answer);

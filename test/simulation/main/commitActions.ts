@@ -55,7 +55,7 @@ export class CommitActions {
 		);
 		this.answered(operation, answer);
 		if (answer.success) {
-			if (answer.value === "cancelled") return this.cancelled("trade", operation);
+			if (answer.value === false) return this.cancelled("trade", operation);
 			if ([a, b].some((profile) => isLeftToLoad(profile))) oracle.count("trade committed, not settled");
 			return this.tell("trade", operation, "committed");
 		}
@@ -84,7 +84,7 @@ export class CommitActions {
 		// A rejected repeat says nothing about the original commit, which may still be running.
 		if (isMade || answer.success) this.answered(operation, answer);
 		else this.open.delete(operation);
-		if (!answer.success || answer.value === "cancelled") return;
+		if (!answer.success || answer.value === false) return;
 		oracle.count(`trade ${isMade ? "made" : "known"} on the second asking`);
 		oracle.operations.tell(operation, "committed");
 	}
@@ -174,7 +174,7 @@ export class CommitActions {
 			const untrue = staged.find((id) => !oracle.operations.hasCommitted(oracle.operations.all[id - 1]));
 			if (untrue !== undefined)
 				oracle.broken(profiles[0].key, `operation ${operation.id} rests on ${untrue}, which is not committed`);
-			if (answer.value === "cancelled") return this.cancelled("transaction", operation);
+			if (answer.value === false) return this.cancelled("transaction", operation);
 			return this.tell("transaction", operation, "committed");
 		}
 		const { error: cause } = answer;

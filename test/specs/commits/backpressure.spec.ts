@@ -2,7 +2,7 @@ import { playCrowd } from "../../../bench/load/crowd";
 import { measureWaits } from "../../../bench/load/waits";
 import { withScanCost } from "../../../bench/scanClock";
 import { simulate } from "../../../kit/cloud/simulate";
-import { Profile, receipts, Result, trade, transaction } from "../../../src";
+import { Profile, receipts, Result, trade, transaction, TransactionOutcome } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { backlogOf } from "../../../src/session/commits/backlog";
 import { commitRateOf } from "../../../src/session/commits/commitRate";
@@ -21,7 +21,7 @@ class Square {
 	}
 
 	/** Yields. */
-	public trade(pair: number): Result<string> {
+	public trade(pair: number): Result<TransactionOutcome> {
 		return trade(this.profiles[2 * pair], this.profiles[2 * pair + 1], (mine, yours) => {
 			this.ranAt.set(pair, this.lobby.world.now());
 			return [{ coins: mine.coins - 1 }, { coins: yours.coins + 1 }];
@@ -29,7 +29,7 @@ class Square {
 	}
 
 	/** Starts a trade, edits one of its players, and lets a frame pass. */
-	public start(pair: number): Started<Result<string>> {
+	public start(pair: number): Started<Result<TransactionOutcome>> {
 		const started = this.lobby.start(() => this.trade(pair));
 		this.lobby.earn(this.profiles[2 * pair], 10).unwrap();
 		this.lobby.world.wait(0.04);
@@ -48,7 +48,7 @@ class Square {
 	}
 
 	/** Like {@link start}, but the pair's first player pays by message, which rules out a redo record. */
-	public startSend(pair: number): Started<Result<string>> {
+	public startSend(pair: number): Started<Result<TransactionOutcome>> {
 		const { lobby } = this;
 		const payer = this.profiles[2 * pair];
 		const { driver } = lobby.another(`Payees${pair}`);

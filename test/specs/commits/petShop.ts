@@ -28,8 +28,10 @@ export const KINDS = ["trade", "transaction", "guild", "send", "purchase"] as co
 export type Kind = (typeof KINDS)[number];
 export const petOf = (kind: Kind) => (kind === "purchase" ? "phoenix" : "dragon");
 
-export const answerOf = (result: Result<unknown>) =>
-	result.success ? tostring(result.value ?? "ok") : result.error.type;
+export function answerOf(result: Result<unknown>): string {
+	if (!result.success) return result.error.type;
+	return result.value === false ? "cancelled" : tostring(result.value ?? "ok");
+}
 
 /** A server of a game that is written the obvious way: it checks, then edits, and ignores the results. */
 export class PetShop extends Game<Pets> {

@@ -161,12 +161,13 @@ export = () => {
 			shop.outage({ key: keyOf(BOB), until: world.now() + 10 });
 			shop.begin("trade");
 			shop.pay(BOB);
-			const commit = shop.start(() =>
-				transaction(
-					[cat, guild],
-					(ctx) => [cat, guild].forEach((each) => ctx.edit(each, (data) => (data.coins += 1))),
-					{ lockTtlSeconds: 2 },
-				).unwrap(),
+			const commit = shop.start(
+				() =>
+					transaction(
+						[cat, guild],
+						(ctx) => [cat, guild].forEach((each) => ctx.edit(each, (data) => (data.coins += 1))),
+						{ lockTtlSeconds: 2 },
+					).unwrap() || "cancelled",
 			);
 			world.wait(0.8);
 			other.start(() => [theirs.edit((data) => (data.coins += 1)), theirs.save()]);

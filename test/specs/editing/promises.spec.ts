@@ -28,7 +28,7 @@ export = () => {
 		forEachWay(COMMITS, {}, (scene, run) => {
 			same(
 				run(async (data) => (data.coins += 5) < 0),
-				"cancelled",
+				false,
 				"the outcome",
 			);
 			thrownBy(() => run(earnAndThrow), "no luck");
@@ -64,8 +64,8 @@ export = () => {
 			trade(ann, bob, (async (a: Data, b: Data) => [b, a]) as never).unwrap();
 			scene.expectCoins("50, 53, 50");
 			const cancel = (async () => false) as never;
-			same(transaction([ann], cancel).unwrap(), "cancelled", "the outcome");
-			same(lobby.driver.transaction([ann], cancel).unwrap(), "cancelled", "the outcome");
+			same(transaction([ann], cancel).unwrap(), false, "the outcome");
+			same(lobby.driver.transaction([ann], cancel).unwrap(), false, "the outcome");
 			const guild = scene.guild();
 			guild.update(richer).unwrap();
 			guild.save().unwrap();
@@ -180,7 +180,7 @@ export = () => {
 			};
 			same(
 				COMMITS.trade(scene, () => foreign),
-				"cancelled",
+				false,
 				"the outcome",
 			);
 			for (const other of [{ andThen: 1 }, setmetatable({}, { __index: () => error("no such member") })])

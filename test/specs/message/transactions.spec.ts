@@ -54,7 +54,7 @@ export = () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				const { profile } = here.join();
-				expect(pay(here, 40).unwrap()).to.equal("cancelled");
+				expect(pay(here, 40).unwrap()).to.equal(false);
 				here.fault({ key: KEY, effect: "failBefore", until: world.now() + 120 });
 				expect(failureOf(pay(here, 4)).type).to.equal("aborted");
 				expect(profile.data.coins).to.equal(10);

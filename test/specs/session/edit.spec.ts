@@ -216,7 +216,7 @@ export = () => {
 							return buyer.coins >= 0;
 						}, path),
 					).unwrap();
-				same([sell(), sell(["pets"]), sell()].join(), "committed, committed, cancelled", "the outcomes");
+				same([sell(), sell(["pets"]), sell()].join(), "committed, committed, false", "the outcomes");
 				same(
 					`${ann.data.coins} ${ann.data.pets.size()} ${bob.data.pets.size()}`,
 					"20 164 168",
@@ -240,7 +240,7 @@ export = () => {
 							}, []),
 						)
 						.unwrap();
-				same(`${pay()} ${pay()} ${bob.data.coins}`, "committed cancelled 20", "the outcomes");
+				same(`${pay()} ${pay()} ${bob.data.coins}`, "committed false 20", "the outcomes");
 			});
 		});
 
@@ -281,7 +281,7 @@ export = () => {
 						ctx.edit(ann, (data) => (data.coins -= 10) >= 0);
 						ctx.edit(bank, (data) => (data.coins += 6), []);
 					}).unwrap();
-				same(`${pay()} ${pay()}`, "committed cancelled", "the outcomes");
+				same(`${pay()} ${pay()}`, "committed false", "the outcomes");
 				same(`${ann.data.coins} ${bank.fetch().unwrap().coins}`, "0 20", "the coins");
 			});
 		});

@@ -114,7 +114,7 @@ export = () => {
 				award(ann, 5);
 				return false;
 			});
-			same(trade(ann, bob, cancel).unwrap(), "cancelled", "the outcome");
+			same(trade(ann, bob, cancel).unwrap(), false, "the outcome");
 			transaction([ann], (ctx) => {
 				thrownBy(() => ctx.edit(ann, () => [award(ann, 5), error("no luck")]), "no luck");
 				thrownBy(() => award(ann, 5), "was called inside");

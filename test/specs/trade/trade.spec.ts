@@ -137,7 +137,7 @@ export = () => {
 	describe("a trade that does not begin writes nothing", () => {
 		it("when its function returns false", () => {
 			open((market) => {
-				expect(market.pay(undefined, () => false).unwrap()).to.equal("cancelled");
+				expect(market.pay(undefined, () => false).unwrap()).to.equal(false);
 				nothingHappened(market);
 			});
 		});
@@ -276,7 +276,7 @@ export = () => {
 					inner = trade(market.a, market.b, payment);
 					return false;
 				});
-				expect(outer.unwrap()).to.equal("cancelled");
+				expect(outer.unwrap()).to.equal(false);
 				expect(failureOf(inner!).type).to.equal("busy");
 				nothingHappened(market);
 			});

@@ -1,6 +1,13 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Profile, Result, Transactable, TransactionContext, TransactionOptions } from "../../../src";
+import {
+	Profile,
+	Result,
+	Transactable,
+	TransactionContext,
+	TransactionOptions,
+	TransactionOutcome,
+} from "../../../src";
 import { SETTLE_SECONDS, Started } from "../game";
 import { Build } from "../releases/builds";
 import { Inventory, MixedGame, plus } from "../releases/mixedGame";
@@ -66,8 +73,8 @@ export class Payers extends MixedGame {
 	}
 }
 
-export function wordOf(result: Result<string>): string {
-	if (result.success) return result.value;
+export function wordOf(result: Result<TransactionOutcome>): string {
+	if (result.success) return result.value || "cancelled";
 	const { type: kind, cause } = result.error;
 	return kind === "aborted" ? `aborted:${cause?.type}` : kind;
 }

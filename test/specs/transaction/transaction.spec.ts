@@ -57,7 +57,7 @@ export = () => {
 						return false;
 					}),
 				);
-				expect(result.unwrap()).to.equal("cancelled");
+				expect(result.unwrap()).to.equal(false);
 				parties.cast.forEach((party, index) => {
 					const record = parties.record(party);
 					expect((record.Data as Purse).coins).to.equal((before[index] as Purse).coins);
@@ -150,7 +150,7 @@ export = () => {
 						),
 					);
 				expect(give(5).unwrap()).to.equal("committed");
-				expect(give(500).unwrap()).to.equal("cancelled");
+				expect(give(500).unwrap()).to.equal(false);
 				expect(profiles[0].data.coins).to.equal(95);
 				expect(profiles[1].data.coins).to.equal(105);
 			});
