@@ -126,7 +126,6 @@ const INTERNALS = [
 			{ text: "Edge cases of edits", link: "/internals/edits" },
 			{ text: "Edge cases of the tools", link: "/internals/tools" },
 			{ text: "Import formats", link: "/internals/imports" },
-			{ text: "Older releases", link: "/internals/older-releases" },
 			{ text: "Stored formats", link: "/internals/stored-formats" },
 			{ text: "Testing Baton", link: "/internals/testing" },
 			{ text: "The random search", link: "/internals/search" },
