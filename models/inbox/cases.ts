@@ -77,11 +77,11 @@ export const inbox: Suite<Switch> = {
 			{ servers: 2, senders: [TWO], budget: { crash: 1, tail: 1 } },
 			["tailIds", "tailNew"],
 		),
-		searched("an old server has the player in between", {
+		searched("a server without the message has the player in between", {
 			servers: 2,
 			senders: [TWO],
 			budget: { join: 3 },
-			hasOldServer: true,
+			lacksMessage: true,
 		}),
 		searched(
 			"an operator reverts the record in play",

@@ -37,15 +37,15 @@ export function holderMoves(setup: Setup, world: World, move: Move<World>, serve
 	});
 }
 
-function isOld({ hasOldServer }: Setup, server: number): boolean {
-	return hasOldServer === true && server === 0;
+function ignoresInbox({ lacksMessage }: Setup, server: number): boolean {
+	return lacksMessage === true && server === 0;
 }
 
 function load(setup: Setup, world: World, server: number): void {
 	const { record } = world;
 	if (record.pending !== undefined) world.holderMarker ??= "aborted";
 	const memory = recovered(setup, world, world.tail);
-	if (!isOld(setup, server)) take(setup, memory, record.inbox, world.senderMarker);
+	if (!ignoresInbox(setup, server)) take(setup, memory, record.inbox, world.senderMarker);
 	if (record.pending !== undefined && world.holderMarker === "committed") record.data = record.pending;
 	const token = world.nextToken++;
 	record.lock = { server, token, seq: 0 };
@@ -103,7 +103,7 @@ function sessionMoves(setup: Setup, world: World, move: Move<World>, server: num
 		if (isLeaving && hasFailed) act("adopts the profile", adopt, "adopt");
 		act("writes a tail", keepTail, "tail");
 	}
-	if (!isOld(setup, server) && !read && !isLeaving && world.record.inbox.length > 0) {
+	if (!ignoresInbox(setup, server) && !read && !isLeaving && world.record.inbox.length > 0) {
 		act("reads the inbox", (own) => (own.read = world.record.inbox), "look");
 	}
 	if (read !== undefined && (transaction === undefined || !on.held)) {

@@ -38,8 +38,8 @@ export interface Scene {
 	readonly capacity?: number;
 	/** Senders share ids, so no order is promised. */
 	readonly isUnordered?: true;
-	/** The first server runs a release that does not support messages. */
-	readonly hasOldServer?: true;
+	/** The first server does not define the message. */
+	readonly lacksMessage?: true;
 }
 
 export interface Setup extends Scene {

@@ -6,7 +6,7 @@ import { STORIES } from "./stories.ts";
 import { type Switch, SWITCHES } from "./switches.ts";
 
 type Name = keyof typeof STORIES;
-type More = Pick<Setup, "hasQuota" | "handover" | "hasRedoRecords" | "hasOldServers"> &
+type More = Pick<Setup, "hasQuota" | "handover" | "hasRedoRecords" | "hasBlindLoads"> &
 	Pick<Case<Switch>, "notices" | "expected">;
 
 function one(name: Name, by: Setup["by"], budget: Budget, { notices, expected, ...more }: More = {}): Case<Switch> {
@@ -67,28 +67,28 @@ export const instant: Suite<Switch> = {
 		redone("sending", {}, { notices: ["plain"] }),
 		one("behind", "marker", { early: 1 }, { hasRedoRecords: true, notices: ["early"] }),
 		redone("sending", { limit: 1, late: 1 }),
-		redone("onward", { loss: 1, late: 1 }, { hasOldServers: true, notices: ["every"] }),
-		redone("buyers", { loss: 1, late: 1, cut: 1 }, { hasOldServers: true }),
+		redone("onward", { loss: 1, late: 1 }, { hasBlindLoads: true, notices: ["every"] }),
+		redone("buyers", { loss: 1, late: 1, cut: 1 }, { hasBlindLoads: true }),
 		redone("onward", { cramp: 1, late: 1, loss: 1 }),
-		redone("mixed", { loss: 1 }, { hasOldServers: true }),
-		redone("buying", { suspect: 1, steal: 1, late: 1 }, { hasOldServers: true }),
-		redone("later", { blind: 1, save: 1, cut: 1 }, { hasOldServers: true, notices: ["skip"] }),
-		redone("later", { suspect: 1, steal: 1, lose: 1 }, { hasOldServers: true, notices: ["unsure"] }),
+		redone("mixed", { loss: 1 }, { hasBlindLoads: true }),
+		redone("buying", { suspect: 1, steal: 1, late: 1 }, { hasBlindLoads: true }),
+		redone("later", { blind: 1, save: 1, cut: 1 }, { hasBlindLoads: true, notices: ["skip"] }),
+		redone("later", { suspect: 1, steal: 1, lose: 1 }, { hasBlindLoads: true, notices: ["unsure"] }),
 
 		journaled("onward", { late: 1 }, { notices: ["journal"] }),
 		journaled("onward", { leave: 1, lose: 1 }),
 		journaled("onward", { store: 1 }),
-		journaled("onward", { store: 1, loss: 1 }, { hasOldServers: true, notices: ["last", "asks"] }),
-		journaled("onward", { late: 1, cut: 1 }, { hasOldServers: true }),
+		journaled("onward", { store: 1, loss: 1 }, { hasBlindLoads: true, notices: ["last", "asks"] }),
+		journaled("onward", { late: 1, cut: 1 }, { hasBlindLoads: true }),
 		journaled("inward", { save: 1 }),
 		journaled("before", { store: 1, limit: 1 }),
 		journaled("again", { limit: 1 }),
 		journaled("twice", { limit: 1, late: 1, store: 1 }, { notices: ["undone"] }),
-		journaled("twice", { limit: 1, suspect: 1, steal: 1 }, { hasOldServers: true }),
+		journaled("twice", { limit: 1, suspect: 1, steal: 1 }, { hasBlindLoads: true }),
 		journaled("overlap", {}, {}, "both"),
-		journaled("mixed", {}, { hasOldServers: true }),
-		journaled("later", { blind: 1, save: 1, cut: 1 }, { hasOldServers: true }),
-		journaled("onward", { suspect: 1, steal: 1 }, { hasOldServers: true }),
+		journaled("mixed", {}, { hasBlindLoads: true }),
+		journaled("later", { blind: 1, save: 1, cut: 1 }, { hasBlindLoads: true }),
+		journaled("onward", { suspect: 1, steal: 1 }, { hasBlindLoads: true }),
 
 		// The primary log can be lost between two loads, and its outcome can contradict the commit's decision.
 		one("onward", "marker", { cut: 1, loss: 1 }, { handover: "primary", expected: "half a trade" }),

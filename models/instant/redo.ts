@@ -6,8 +6,8 @@ import type { Player } from "./stories.ts";
 import { tailsOf, redoOf } from "./writes.ts";
 
 // Besides its tails, a generation has a redo record: the latest data of every late commit's participants. A taker
-// replays it as one transaction with its own marker. Earlier releases ignore the redo record, but resolve its
-// `Pending`.
+// replays it as one transaction with its own marker. A taker that cannot read the log ignores the redo record, but
+// resolves its `Pending`.
 
 /** Two suffice: a stalled taker also models a crashed one's late write. */
 const MAX_TAKERS = 2;
@@ -78,7 +78,7 @@ function stepMoves(setup: Setup, world: World, move: Move<World>, index: number)
 		if (next.takers!.length === 0) next.takers = undefined;
 	};
 	move("a taker crashes", end);
-	if (setup.hasOldServers) {
+	if (setup.hasBlindLoads) {
 		move("a taker lacks a driver, or a key stays throttled", (next) => {
 			next.mayTear = "forGood";
 			end(next, "aborted");

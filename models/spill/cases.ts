@@ -14,7 +14,7 @@ function one(name: keyof typeof STORIES, options: Options, notices?: Array<Switc
 	};
 }
 
-const [isTold, isFresh, hasSweeps, hasOldServers, hasOtherBackend] = [true, true, true, true, true] as const;
+const [isTold, isFresh, hasSweeps, hasOtherBackend] = [true, true, true, true] as const;
 
 export const spill: Suite<Switch> = {
 	name: "spill",
@@ -26,17 +26,15 @@ export const spill: Suite<Switch> = {
 			"finishBoth",
 			"spillLast",
 		]),
-		one("gift", { generations: 3, refreshes: 1, finer: 1, hasOldServers, hasOtherBackend }, [
+		one("gift", { generations: 3, refreshes: 1, finer: 1, hasOtherBackend }, [
 			"all",
 			"tell",
 			"stay",
-			"form",
 			"keep",
 			"rank",
 			"empty",
 			"highest",
 			"mustRead",
-			"sameMap",
 		]),
 		one("gift", { generations: 2, save: 1, late: 1 }, ["always"]),
 		one("gift", { generations: 2, save: 1, late: 1, isTold }, ["onlyOne", "spillAhead", "spillCompare"]),
@@ -60,7 +58,7 @@ export const spill: Suite<Switch> = {
 		one("stay", { generations: 1, release: 2, late: 1, isTold, hasSweeps }, ["released"]),
 		one("loan", { generations: 3, refreshes: 2, late: 1 }),
 		one("loan", { generations: 3, refreshes: 2, late: 1, hasOtherBackend }),
-		one("loan", { generations: 2, refreshes: 1, finer: 1, save: 1, late: 1, hasOldServers, hasSweeps }),
+		one("loan", { generations: 2, refreshes: 1, finer: 1, save: 1, late: 1, hasSweeps }),
 		one("loan", { generations: 2, doubt: 1, open: 2, late: 2, twice: 1, erase: 1, isTold, hasSweeps }),
 		one("gift", { generations: 2, refreshes: 1, save: 1, blind: 1, late: 1, loss: 1, hasSweeps }),
 		one("stay", { generations: 2, refreshes: 2, release: 1, loggedRelease: 1, late: 2 }),

@@ -4,7 +4,7 @@ import { NO_GENERATION } from "./state.ts";
 import { senderOf } from "./stores.ts";
 import { FIELDS, type Player, PLAYERS } from "./stories.ts";
 
-function tailOf({ story }: Setup, server: Server, player: Player, isFiner: boolean): Tail | undefined {
+function tailOf({ story }: Setup, server: Server, player: Player): Tail | undefined {
 	const { bases, answered, sent, isGone, isReleaseLogged = false } = server.sessions[player];
 	const now = story[player][server.version]!;
 	const changed = FIELDS.filter((field) => bases.some((base) => story[player][base]![field] !== now[field]));
@@ -14,7 +14,6 @@ function tailOf({ story }: Setup, server: Server, player: Player, isFiner: boole
 		to: sent,
 		patch: each(changed, (field) => now[field]),
 		isLoggedRelease: isReleaseLogged,
-		isFiner,
 	};
 }
 
@@ -48,11 +47,10 @@ export function generationMoves(setup: Setup, world: Running, move: Move<Running
 			next.server.budget.generations -= 1;
 			if (isFiner) next.server.budget.finer -= 1;
 			next.isSpilled = false;
-			if (place === "spill" && !server.isTold && setup.options.hasOldServers) next.hasFailedOver = true;
 			next.server.confirmed = place === "spill" && !on.spillAhead ? server.version : undefined;
 			if (!on.stay && place === "primary") next.server.form = 1;
-			if (place === "spill" || (isFiner && on.form)) next.server.form = 2;
-			const tails = each(PLAYERS, (who) => (who === leftOut ? undefined : tailOf(setup, server, who, isFiner)));
+			if (place === "spill" || isFiner) next.server.form = 2;
+			const tails = each(PLAYERS, (who) => (who === leftOut ? undefined : tailOf(setup, server, who)));
 			return putOf(next, place, { rank: server.writes + 1, tails });
 		};
 		const label = `generation ${server.writes + 1} goes to the ${place}${how}`;

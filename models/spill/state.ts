@@ -15,7 +15,7 @@ export interface ServerBudget {
 	open: number;
 	/** Another server closes the spill while S is running. */
 	doubt: number;
-	/** A generation has a finer patch. */
+	/** A generation has a finer patch, which puts the primary log in form 2. */
 	finer: number;
 }
 
@@ -37,8 +37,6 @@ export interface Options extends Partial<ServerBudget & Budget> {
 	readonly isFresh?: true;
 	/** The primary log is in form 2 from the start. */
 	readonly isTold?: true;
-	/** A loading server may run a release that does not support the spill. */
-	readonly hasOldServers?: true;
 	/** The records are outside DataStores, so a spill is used only once the primary log announces it. */
 	readonly hasOtherBackend?: true;
 	readonly hasSweeps?: true;
@@ -55,7 +53,6 @@ export interface Tail {
 	readonly to: number;
 	readonly patch: Partial<Data>;
 	readonly isLoggedRelease: boolean;
-	readonly isFiner: boolean;
 }
 
 export interface Generation {
@@ -181,8 +178,6 @@ export interface World extends State {
 	/** Whether a sweep can find the primary log. */
 	isListed: boolean;
 	isErased?: true;
-	/** A generation was sent to the spill before the primary log announced it. */
-	hasFailedOver?: true;
 }
 
 /** A state in which S runs. */

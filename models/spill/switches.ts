@@ -9,7 +9,6 @@ export const SWITCHES = {
 	refused: "T5.3, a write that the spill refuses counts as unanswered",
 	tell: "T5.4, on another backend nothing is spilled before the primary log has answered in form 2",
 	stay: "T5.4, the primary log stays in form 2",
-	form: "T5.4, a finer patch needs form 2",
 	keep: "T5.5, a refresh repeats the last answered generation if that is in its place",
 	rank: "T5.5, it counts by the number of that generation",
 	empty: "T5.5, it empties the place that is not in use",
@@ -28,7 +27,6 @@ export const SWITCHES = {
 	spillLast: "T5.10, they remove the spill last",
 	erase: "T5.11, an erasure takes the tail out of the spill",
 	eraseCloses: "T5.11, and closes the spill",
-	sameMap: "T5.12, the primary log is where servers without a spill look for it",
 };
 
 export type Switch = keyof typeof SWITCHES;

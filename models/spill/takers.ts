@@ -52,25 +52,6 @@ function firstLoadMoves(setup: Setup, world: World, move: Move<World>, player: P
 		const readsSpill = primary ? primary.form === 2 || (on.always && !options.hasOtherBackend) : on.noPrimary;
 		next.loads[player] = readsSpill ? { seq, primary: read } : { seq, tail };
 	});
-
-	if (!options.hasOldServers) return;
-	if (primary === undefined || !on.sameMap) {
-		move(`${player}: an old server finds no primary log`, (next) => (next.loads[player] = { seq }));
-	} else if (primary.form === 1) {
-		move(`${player}: an old server closes the primary log`, (next) => {
-			close(setup, next, "primary");
-			// A known limit: an old server misses an unannounced spill, and may load only the last save.
-			next.isExempt ||= world.hasFailedOver === true;
-			// It drops a patch that it cannot apply.
-			next.loads[player] = { seq, tail: tail?.isFiner ? undefined : tail };
-		});
-	} else {
-		// A known limit: an old server cannot read form 2.
-		move(`${player}: an old server goes by the lock's age`, (next) => {
-			next.isExempt = true;
-			next.loads[player] = { seq };
-		});
-	}
 }
 
 function planOf(setup: Setup, primary: Generation, spill: Generation): Sweep {
