@@ -84,7 +84,7 @@ export function refreshMoves(setup: Setup, world: Running, move: Move<Running>, 
 		const repeated = isInUse && on.keep ? server.lastAnswered : (left ?? NO_GENERATION);
 		const tails = each(PLAYERS, (player) =>
 			place === "primary" && server.sessions[player].isReleaseLogged
-				? tailOf(setup, server, player, false)
+				? tailOf(setup, server, player)
 				: repeated.tails[player],
 		);
 		next.server.budget.refreshes -= 1;

@@ -1,18 +1,18 @@
-import { recordFormat } from "../fixtures/record.ts";
+import { COMMITS, recordFormat } from "../fixtures/record.ts";
 import { StepFailure, textOf } from "../lib/failure.ts";
 import { note, print } from "../lib/report.ts";
 import { readArguments } from "../lib/usage.ts";
 
-const USAGE = `npm run record -- <format> <commit>
+const USAGE = `npm run record -- <format>
 
-Plays the scenes of test/specs/formats on the build of a commit, and writes what it stored to test/fixtures/format<format>.`;
+Plays the scenes of test/specs/formats on the build of a stored format, from 1 to ${COMMITS.length}, and writes what it
+stored to test/fixtures/format<format>. Format ${COMMITS.length} is the next one, and is recorded from HEAD.`;
 
 const { positionals } = readArguments(USAGE, process.argv.slice(2), {});
-const [format, commit] = [Number(positionals[0]), positionals[1]];
+const format = Number(positionals[0]);
 try {
-	if (!Number.isInteger(format) || format < 1 || commit === undefined || positionals.length > 2)
-		throw new StepFailure(USAGE);
-	print(`The fixtures are in ${await recordFormat(format, commit)}.`);
+	if (COMMITS[format - 1] === undefined || positionals.length > 1) throw new StepFailure(USAGE);
+	print(`The fixtures are in ${await recordFormat(format)}.`);
 } catch (error) {
 	note(textOf(error));
 	process.exitCode = 1;

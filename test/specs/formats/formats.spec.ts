@@ -9,7 +9,8 @@ import { FORMAT, scenesOf } from "./scenes";
 
 /** Returns the folder of `test/fixtures` that holds a format. */
 function fixturesOf(format: number): Instance {
-	return ReplicatedStorage.FindFirstChild("fixtures")!.FindFirstChild(`format${format}`)!;
+	const folder = ReplicatedStorage.FindFirstChild("fixtures")!.FindFirstChild(`format${format}`);
+	return folder ?? error(`format ${format} has no fixtures; run npm run record -- ${format}`);
 }
 
 function expectOpens(scene: Scene, fixture: string, build: Build): void {
