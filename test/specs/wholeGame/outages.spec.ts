@@ -102,7 +102,7 @@ export = () => {
 				super({ ...options, tails: false });
 			}
 		}
-		const result = playCase(plan, 1, onDriver({ ...Baton, DataDriver } as typeof Baton));
+		const result = playCase(plan, 1, onDriver({ ...Baton, DataDriver }));
 		must(result.duplicated + result.destroyed > 0, "no pet is duplicated or destroyed");
 		must(missesOf(result, targetsOf(plan, false)).size() >= 3, "the targets are met");
 	});

@@ -68,12 +68,12 @@ function logged(
 const EMPTY: Inventory = { coins: 100, pets: [], flags: {} };
 const ZOO: Inventory = {
 	coins: 100,
-	pets: new Array(24, 0).map((_, index) => ({ name: `pet ${(index * 7) % 24}`, level: 1 })),
+	pets: new Array<number>(24, 0).map((_, index) => ({ name: `pet ${(index * 7) % 24}`, level: 1 })),
 	flags: { text: `${"x".rep(900)} and ${"x".rep(800)}` },
 };
 /** Returns a change for each of `players` that adds about so many bytes. */
 const notes = (players: number, bytes: number): ReadonlyArray<Change> =>
-	new Array(players, 0).map((_, index) => withFlags({ note: `${index}${"x".rep(bytes)}` }));
+	new Array<number>(players, 0).map((_, index) => withFlags({ note: `${index}${"x".rep(bytes)}` }));
 
 const spillIn = (world: World): Generation | undefined =>
 	world.store(TAILS_NAME).get(world.store(TAILS_NAME).keys()[0] ?? "");
