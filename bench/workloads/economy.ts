@@ -53,7 +53,8 @@ function standIns({ world, task }: Server): BackendFactory {
 function byEscrow(purses: DataDriver<Purse>, keys: DataDriver<Shared>, { shards }: EconomyPlan, count: number): Pay {
 	const decide = (bank: { Sold: number }): number => ++bank.Sold;
 	const deposit = shards === undefined ? escrow(purses, keys, "pay", { take: pay, decide, refund }) : undefined;
-	const sword = shards !== undefined ? stock(purses, "Key", { count, shards, take: pay, refund }) : undefined;
+	const sword =
+		shards !== undefined ? stock(purses, "Key", { count, shards, take: pay, give: () => {}, refund }) : undefined;
 	return (purse) => {
 		const result = deposit?.run(purse, "Key/1", undefined) ?? sword!.run(purse, undefined);
 		return result.success ? result.value.status === "committed" : undefined;

@@ -1,24 +1,28 @@
 import { addReachable, BatonError, Platform, UnlistedEdits } from "./core";
 import { ScannedSession } from "./scannedSession";
 import { scannerOf } from "./scans/scanner";
+import { TradeProblem } from "./storeTypes";
 import { ChangeAuthor, COMMIT_CURE } from "./warnings/overwrites";
 
 const CAUSES = {
 	ended: "whose session has ended. Check IsActive() first",
 	too_large: "and left its Data over 4 MB or not a table. Keep Data a table, and store less",
-	unstorable: "and added a value that cannot be stored. Leave out the value that the warning names",
+	unstorable: "and left its Data in a state that cannot be saved. Fix the value that the warning names",
 };
 
-/** Maps each error from this file to the `TradeProblem` that `TradeAsync` returns for it. */
-export const problems = new WeakMap<BatonError, keyof typeof CAUSES>();
+/** Returns the reason that `TradeAsync` gives if its function has failed with `cause`. Pure. */
+export function problemOf(cause: BatonError): TradeProblem {
+	if (cause.type !== "invalid_data") return cause.type === "cancelled" ? "cancelled" : "ended";
+	// Only a size limit, or data that is no table, concerns the data as a whole.
+	return cause.path === "data" ? "too_large" : "unstorable";
+}
 
 function refusal(session: ScannedSession, what: string, problem: keyof typeof CAUSES): BatonError {
 	const { key, context } = session.core.commits();
 	const { name: store } = context.store;
 	const message = `Baton: ${what} changed "${key}" in store "${store}", ${CAUSES[problem]}`;
-	const refused = new BatonError(problem === "ended" ? "released" : "invalid_data", message, { store, key });
-	problems.set(refused, problem);
-	return refused;
+	const path = problem === "too_large" ? "data" : undefined;
+	return new BatonError(problem === "ended" ? "released" : "invalid_data", message, { store, key, path });
 }
 
 /**
@@ -64,8 +68,8 @@ export function watchUnlisted(
 			});
 			unlisted.onCollect(() => {
 				if (snapshot === undefined) return refusal(session, what, "ended");
-				if (!session.scanOutcome({ what, by, cure: COMMIT_CURE }, snapshot))
-					return refusal(session, what, "too_large");
+				const problem = session.scanOutcome({ what, by, cure: COMMIT_CURE }, snapshot);
+				if (problem !== undefined) return refusal(session, what, problem);
 				if (session.losses() > losses) return refusal(session, what, "unstorable");
 				const commits = session.core.commits();
 				const data = unlisted.accepts(commits) ? session.core.unstage() : undefined;

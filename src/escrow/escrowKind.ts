@@ -62,7 +62,7 @@ export function validateValue(
 	[name, root]: readonly [name: string, root: "order" | "answer"],
 	value: unknown,
 ): Result<defined | undefined> {
-	if (value === undefined || value === false) return ok(undefined);
+	if (value === undefined) return ok(undefined);
 	const copy = detachedCopy(value) as defined;
 	const validated = validatorOf(platform).validate(copy, root);
 	return validated.ok ? ok(copy) : err(unstorableValue(at, name, validated.path, validated.reason));

@@ -1,6 +1,7 @@
 import { DataDriver } from "../driver/dataDriver";
 import { ServiceProfile, ServiceStore } from "../dropIn/serviceTypes";
 import { StoreOfProfiles, StoreProfile } from "../dropIn/storeTypes";
+import { StepAnswer } from "../editing/answerTypes";
 import { Result } from "../result";
 import { Draft } from "../session/edits/editing";
 import { Profile } from "../session/profile";
@@ -29,21 +30,21 @@ export type EscrowOutcome<Answer> =
  * it must not yield or use anything except its arguments. An order and an answer can each hold up to 4 KB of storable
  * data.
  */
-export interface EscrowDefinition<T, Shared, Input, Order, Answer> {
+export interface EscrowDefinition<T, Shared, Input, Order, Answer, Given = unknown, Refunded = unknown> {
 	/** Takes the payment and returns the order. Return nothing or false to cancel without changes. */
 	readonly take: (data: Draft<T>, input: Input) => Order | false | undefined;
 	/**
 	 * Fills the order from the shared key and returns the answer. Return nothing or false to decline without changes.
 	 */
 	readonly decide: (shared: Draft<Shared>, order: Order) => Answer | false | undefined;
-	/** Gives the player the goods. It cannot decline. */
-	readonly give?: (data: Draft<T>, order: Order, answer: Answer) => void;
-	/** Undoes `take`. Required if `take` changes the data. It cannot decline. */
-	readonly refund?: (data: Draft<T>, order: Order) => void;
+	/** Gives the player the goods. Returning false leaves the request open until the next load. */
+	readonly give?: (data: Draft<T>, order: Order, answer: Answer) => StepAnswer<Given>;
+	/** Undoes `take`. Required if `take` changes the data, or if there is no `give`. It may return false too. */
+	readonly refund?: (data: Draft<T>, order: Order) => StepAnswer<Refunded>;
 }
 
 /** A limited item with serial numbers. The functions follow the rules of {@link EscrowDefinition}. */
-export interface StockDefinition<T, Input, Order> {
+export interface StockDefinition<T, Input, Order, Given = unknown, Refunded = unknown> {
 	/** The number of units. Their serial numbers run from 1 to `count`. */
 	readonly count: number;
 	/**
@@ -52,8 +53,8 @@ export interface StockDefinition<T, Input, Order> {
 	 */
 	readonly shards?: number;
 	readonly take: (data: Draft<T>, input: Input) => Order | false | undefined;
-	readonly give?: (data: Draft<T>, order: Order, serial: number) => void;
-	readonly refund?: (data: Draft<T>, order: Order) => void;
+	readonly give: (data: Draft<T>, order: Order, serial: number) => StepAnswer<Given>;
+	readonly refund?: (data: Draft<T>, order: Order) => StepAnswer<Refunded>;
 }
 
 /** An exchange between a player and a shared key. */

@@ -104,3 +104,17 @@ export function unflushed(store: string, key: string, count: number, cause: Bato
 		`trying while this server runs. Cause: ${reasonOf(cause)}`
 	);
 }
+
+export function editedByProduct(store: string, key: string): BatonError {
+	const message =
+		`Baton: a product cannot edit the lockless profile "${key}" in store "${store}", because a crash would lose ` +
+		"that part of the purchase. Grant the buyer a credit, or edit the profile in onGranted.";
+	return new BatonError("unsupported", message, { store, key });
+}
+
+export function repeatedEdit(store: string, key: string, place: string): string {
+	return (
+		`Baton: the edit at ${place} of the lockless profile "${key}" in store "${store}" changes another profile, ` +
+		"and would do so again at each fetch and flush. List both profiles in a transaction"
+	);
+}

@@ -1,4 +1,5 @@
 import { DeepReadonly } from "../data/deepReadonly";
+import { AnyAnswer } from "../editing/answerTypes";
 import { Result } from "../result";
 import { Draft, EditPath } from "../session/edits/editing";
 import { FieldOf, NumberFieldOf } from "../session/edits/fields";
@@ -49,9 +50,10 @@ export interface LocklessProfile<T extends object> {
 
 	/**
 	 * Like {@link update}, but `change` edits a draft, as in `Profile.edit`. It may run again until the flush, so do
-	 * not modify any table that it captures.
+	 * not modify any table that it captures. If it returns false only in such a later run, the edit is dropped, and
+	 * `save` returns `invalid_data`.
 	 */
-	edit(change: (data: Draft<T>) => void, path?: EditPath): Result<undefined>;
+	edit(change: (data: Draft<T>) => AnyAnswer, path?: EditPath): Result<undefined>;
 
 	/**
 	 * Queues a change for the next flush. Does not yield.
@@ -61,9 +63,11 @@ export interface LocklessProfile<T extends object> {
 	 *
 	 * If the data has been fetched, `change` also runs immediately: `update` rethrows its errors and rejects invalid
 	 * data. An update can still become invalid when it is applied to newer data. Baton then drops it with a warning,
-	 * and `save` returns an error. Throws if called inside the function of another update or a transaction.
+	 * and `save` returns an error. Throws if called inside the function of another update or a transaction, or if
+	 * `change` changes another profile.
 	 *
-	 * Errors: `invalid_data` (with `path`), `profile_closed`.
+	 * Errors: `invalid_data` (with `path`), `profile_closed`, `unsupported` inside a product's function, and `outdated`
+	 * once this server has found that a newer version of the game has migrated the record.
 	 */
 	update(change: (data: DeepReadonly<T>) => DeepReadonly<T> | T): Result<undefined>;
 

@@ -17,16 +17,15 @@ import { grant } from "./grant";
 import { runProduct } from "./product";
 
 /**
- * Grants a product: receives the buyer's data and returns the new data. To decline the purchase, throw, or return
- * `NotProcessedYet` inside `editing` before any change. It may run again for the same purchase, so it must not yield or
- * have side effects, except for editing other profiles. For a product that grants nothing, such as a donation, use
- * `editing(() => true)`.
+ * Grants a product: receives the buyer's data, and returns the new data or is wrapped in `editing`. Return false to
+ * decline the purchase, or true to grant one that changes no data, such as a donation. It may run again for the same
+ * purchase, so it must not yield or have side effects, except for editing other profiles that have a session lock.
  */
 export type ReceiptHandler<T extends object> = (
 	data: DeepReadonly<T>,
 	receipt: Readonly<ReceiptInfo>,
 	// Otherwise a function of `editing` would make `T` read-only, and the driver would no longer fit.
-) => NoInfer<DeepReadonly<T> | T>;
+) => NoInfer<DeepReadonly<T> | T | boolean>;
 
 /** The handler of each developer product, by product id. */
 export type ReceiptHandlers<T extends object> = Readonly<Record<number, ReceiptHandler<T>>>;

@@ -25,8 +25,8 @@ export class Mailbox<T extends object> {
 	private waiting: ReadonlyArray<StoredMessage>;
 	/** The ids of the messages that were already processed, so that an outdated read cannot deliver them again. */
 	private readonly done: Set<string>;
-	/** The ids of the processed messages whose function failed. */
-	private readonly refused = new Set<string>();
+	/** The processed messages whose function failed, oldest first. */
+	private refused: ReadonlyArray<StoredMessage> = [];
 	/** The ids of the messages that are being applied. They stay after a script timeout, so that it does not recur. */
 	private readonly begun = new Set<string>();
 
@@ -62,10 +62,22 @@ export class Mailbox<T extends object> {
 		const { data, taken, refused } = this.rules.deliver(this.key, current, fresh, recipient);
 		for (const { Id } of fresh) this.begun.delete(Id);
 		for (const { Id } of [...taken, ...refused]) this.done.add(Id);
-		for (const { Id } of refused) this.refused.add(Id);
+		this.refused = [...this.refused, ...refused];
 		for (const { Id } of taken) this.versions.set(Id, version);
 		this.held = [...this.held, ...taken];
 		return taken.isEmpty() ? undefined : data;
+	}
+
+	public hasRefused(): boolean {
+		return !this.refused.isEmpty();
+	}
+
+	/** Makes the next {@link deliver} try the refused messages again, before any others. */
+	public retry(): void {
+		const ids = new Set(this.refused.map(({ Id }) => Id));
+		for (const id of ids) this.done.delete(id);
+		this.waiting = [...this.refused, ...this.waiting.filter(({ Id }) => !ids.has(Id))];
+		this.refused = [];
 	}
 
 	/**
@@ -101,6 +113,6 @@ export class Mailbox<T extends object> {
 
 	/** Returns true if the record is known to include the effect of the message. */
 	public hasStored(id: string): boolean {
-		return this.done.has(id) && !this.refused.has(id) && !this.held.some(({ Id }) => Id === id);
+		return this.done.has(id) && ![...this.refused, ...this.held].some(({ Id }) => Id === id);
 	}
 }

@@ -49,6 +49,19 @@ export class SessionInbox<T extends object> {
 		private readonly mailbox: Mailbox<T>,
 	) {}
 
+	/**
+	 * Applies the messages that the load has found. Those that fail are tried once more in the next frame, when the game
+	 * has the profile, since their functions may look for it. Does not yield.
+	 */
+	public start(): void {
+		this.deliver();
+		if (!this.mailbox.hasRefused()) return;
+		this.host.context.store.platform.task.delay(0, () => {
+			this.mailbox.retry();
+			this.deliver();
+		});
+	}
+
 	/** Processes the inbox that a read or write has returned. Does not yield. */
 	public receive(inbox: ReadonlyArray<StoredMessage> | undefined): void {
 		this.mailbox.receive(inbox);

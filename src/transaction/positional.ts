@@ -1,9 +1,8 @@
 import { Store } from "../backend/store";
 import { DeepReadonly } from "../data/deepReadonly";
-import { resultOf } from "../editing/promises";
 import { LocklessHandle } from "../lockless/locklessHandle";
 import { Result } from "../result";
-import { forList } from "../session/edits/editing";
+import { changedTogether } from "../session/edits/editing";
 import { OpenProfile } from "../session/openProfile";
 import { attributeTo } from "../util/gameLine";
 import { draftOwnerOf, Transactable, TransactionContext } from "./context";
@@ -37,7 +36,7 @@ export function positional<T extends object>(
 		attributeTo(change, (ctx: TransactionContext) => {
 			const owners = profiles.map(draftOwnerOf);
 			const all = profiles.map((profile) => ctx.get(profile));
-			const nexts = resultOf(change, forList(change, owners, store.platform)(all));
+			const nexts = changedTogether("transaction", change, all, owners) as ReturnType<typeof change>;
 			if (nexts === false) return false;
 			if (!typeIs(nexts, "table") || nexts.size() !== profiles.size()) {
 				error(

@@ -19,7 +19,6 @@ local Data = {
 Data.driver = Baton.DataDriver.new({
 	name = "PlayerData",
 	defaults = { coins = 0, potions = 0, tips = 0, pets = {}, hats = {}, claimed = {}, equipped = "", bound = "", note = "", isNew = true },
-	allOrNothing = true,
 	maxBytes = 100_000,
 })
 

@@ -17,7 +17,6 @@ Farm.playerData = Baton.DataDriver.new({
 	name = "PlayerData",
 	-- Each plot has the time at which it was planted, or 0.
 	defaults = { coins = 0, ledger = {}, plots = { 0, 0, 0 }, dailyDay = 0, chestAt = 0, idleAt = 0, hasGift = false },
-	allOrNothing = true,
 })
 Farm.playerData:attach()
 

@@ -46,7 +46,7 @@ end
 -- Three players with 100 coins each, and a guild with 100 more.
 local function openDriver(scene)
 	local defaults = { coins = 100, isBusy = false }
-	local driver = scene.Baton.DataDriver.new({ name = "Data", defaults = defaults, strict = true })
+	local driver = scene.Baton.DataDriver.new({ name = "Data", defaults = defaults })
 	scene.gift = driver:message("gift", function(data)
 		return if scene.onGift then scene.onGift() else data
 	end)

@@ -5,7 +5,6 @@ local Data = { START_COINS = 100, START_ORE = 2, ORE_COINS = 10, PASS = 7, PACK_
 Data.driver = Baton.DataDriver.new({
 	name = "PlayerData",
 	defaults = { coins = Data.START_COINS, ore = Data.START_ORE, hasPack = false },
-	allOrNothing = true,
 })
 Data.driver:attach()
 

@@ -12,7 +12,6 @@ type Data = { coins: number, color: string }
 local playerData = Baton.DataDriver.new({
 	name = "PlayerData",
 	defaults = { coins = 0, color = Baton.toStored(Color3.new(1, 1, 1)) },
-	allOrNothing = true,
 })
 
 local giveEvent = ReplicatedStorage:WaitForChild("Give") :: RemoteEvent

@@ -23,7 +23,6 @@ export interface PlayerData extends ShownData {
 export const playerData = new DataDriver<PlayerData>({
 	name: "PlayerData",
 	defaults: { coins: START_COINS, items: [], equipped: false, history: [], isNew: true, lastPlayed: 0 },
-	allOrNothing: true,
 	// Rejects edits that grow a player's data beyond this, so that nobody can fill the write-ahead log.
 	maxBytes: 100_000,
 	// The first version's items had no color. Unlike a migration, this lets that version load them again.

@@ -1,5 +1,5 @@
 -- Lets chaos see whether one of a server's edits is running, through `openDrafts` of src/util/noYield.ts. Other
--- libraries have no such list, and no warning about a read during an edit.
+-- libraries have no such list, and no drafts.
 
 export type OpenEdits = { watch: (module: any, exports: any) -> (), isEditing: () -> boolean }
 

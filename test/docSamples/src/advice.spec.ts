@@ -56,7 +56,7 @@ export = () => {
 			server.run(() => {
 				const defaults = { coins: 1, rebirths: 2, pets: new Array<{ price: number }>() };
 				const check = (data: unknown) => (data as typeof defaults).coins <= 6000;
-				const driver = new library.DataDriver({ name: "Pets", defaults, check, allOrNothing: true });
+				const driver = new library.DataDriver({ name: "Pets", defaults, check });
 				const seller = driver.load(1).unwrap();
 				const sell = () => `${sellAll(seller)}: ${seller.data.coins} coins, ${seller.data.pets.size()} pets`;
 				seller.set("pets", table.create(2000, { price: 1 }));
@@ -99,8 +99,8 @@ export = () => {
 			const [{ DataDriver }, { collectAtEnd }] = [libraryOn(server), sample(server, "finalEdit")];
 			const stored = server.run(() => {
 				const check = (data: unknown) => (data as { coins: number }).coins <= 1000;
-				const owners = new DataDriver({ name: "Owners", defaults: { coins: 990 }, allOrNothing: true, check });
-				const plots = new DataDriver({ name: "Plots", defaults: { till: 50 }, allOrNothing: true });
+				const owners = new DataDriver({ name: "Owners", defaults: { coins: 990 }, check });
+				const plots = new DataDriver({ name: "Plots", defaults: { till: 50 } });
 				const [owner, plot] = [owners.load(1).unwrap(), plots.load(1).unwrap()];
 				collectAtEnd(owner, plot);
 				owner.release().unwrap();

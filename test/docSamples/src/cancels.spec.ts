@@ -24,7 +24,7 @@ function loadOn(server: GameServer, language: string, coins: number): Profile<Da
 	const path = `ServerScriptService/${language === "ts" ? "Game/library" : "Baton"}`;
 	const { DataDriver } = server.require<typeof import("./library")>(path);
 	const defaults = { coins, lastDay: 0 };
-	return server.run(() => new DataDriver({ name: "Wallets", defaults, allOrNothing: true }).load(1).unwrap());
+	return server.run(() => new DataDriver({ name: "Wallets", defaults }).load(1).unwrap());
 }
 
 export = () => {

@@ -11,7 +11,7 @@ local function play(body)
 		local function check(data)
 			return data.coins <= 100
 		end
-		return Baton.DataDriver.new({ name = name, defaults = { coins = 50 }, allOrNothing = true, check = check })
+		return Baton.DataDriver.new({ name = name, defaults = { coins = 50 }, check = check })
 	end
 	server:run(function()
 		body({ Baton = Baton, driverOf = driverOf, task = server.globals.task })

@@ -46,15 +46,13 @@ export class Stage {
 		const start = server.require<(names: ServerNames) => Started>(`ServerScriptService/Game/${module}`);
 		this.library = Baton;
 		this.started = server.run(() => {
-			const playerData = new Baton.DataDriver({ strict: true, name: "Players", defaults: NOTHING });
+			const playerData = new Baton.DataDriver({ name: "Players", defaults: NOTHING });
 			const started = start({ Baton, playerData, payment: playerData.message("proceeds", pay) });
 			if (started.playerData === playerData) playerData.attach();
 			return started;
 		});
-		this.banks = server.run(() => new Baton.DataDriver({ strict: true, name: "Banks", defaults: { bank: 0 } }));
-		this.listings = server.run(
-			() => new Baton.DataDriver({ strict: true, name: "Listings", defaults: { seller: 0, price: 0 } }),
-		);
+		this.banks = server.run(() => new Baton.DataDriver({ name: "Banks", defaults: { bank: 0 } }));
+		this.listings = server.run(() => new Baton.DataDriver({ name: "Listings", defaults: { seller: 0, price: 0 } }));
 	}
 
 	/** Plays every kind of commit with every way to leave. Returns a line for each round that ended wrongly. */

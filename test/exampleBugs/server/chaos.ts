@@ -5,7 +5,7 @@ import { playerData } from "./data";
 import { platform } from "./panel/faults";
 
 const KEY = "Guild_Foxes";
-const guilds = new DataDriver({ name: "Guilds", defaults: { bank: 0 }, strict: true, platform });
+const guilds = new DataDriver({ name: "Guilds", defaults: { bank: 0 }, platform });
 
 /** The bank is read first and set later: what others have given in between is overwritten. */
 function donate(player: Player, coins: number): void {

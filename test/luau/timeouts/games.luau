@@ -22,7 +22,6 @@ function driverGame.open(scene, hook)
 	local driver = Baton.DataDriver.new({
 		name = "Data",
 		defaults = defaults,
-		allOrNothing = true,
 		migrations = { { name = "same", migrate = hooked("a migration", table.clone) } },
 		fill = hooked("fill"),
 		check = hooked("check", function(data)

@@ -127,16 +127,6 @@ void test("every example that the reference links to uses its call", () => {
 	assert.deepEqual(wrong, []);
 });
 
-void test("every driver in a sample sets allOrNothing, since readers copy them", () => {
-	const count = (code: string, pattern: RegExp): number => code.match(pattern)?.length ?? 0;
-	const without = [...forUsers, "docs/internals/imports.md", "docs/internals/tools.md"]
-		.flatMap((page) => [...blocksIn(page, "ts"), ...blocksIn(page, "luau")])
-		.filter(({ code }) => !code.includes("const olderGame ="))
-		.filter(({ code }) => count(code, /DataDriver(\.new|<.*>)?\(\{/g) > count(code, /allOrNothing(:| =) true/g))
-		.map(({ page, line }) => `${page}:${line}`);
-	assert.deepEqual(without, []);
-});
-
 void test("no page has syntax that GitHub shows literally, and the site makes tabs of every labelled block", () => {
 	const textOf = (page: string): string => read(page).replaceAll("\r\n", "\n");
 	assert.deepEqual(

@@ -158,6 +158,12 @@ const SWITCHED = [
 	`,
 ];
 
+test("a message that returns false by accident gets an error that names the fix", () => {
+	const statement = `driver.message("m", editing((data, key: string) => data.scores.delete(key)));`;
+	const [problems] = problemsOf([withProfile(`import { editing } from "./index"; ${statement}`)]);
+	assert.match(problems!.join("\n"), /UseBraces/);
+});
+
 test("a game compiles against the type names of the package that it has switched from", () => {
 	assert.deepEqual(problemsOf(SWITCHED), [[], []]);
 });
@@ -171,6 +177,53 @@ const LISTS = `
 
 /** A line after `@ts-expect-error` must not compile. */
 const SHAPES = {
+	"an accidental false in a message, product, give or refund": `
+		import { escrow, receipts, stock } from "./index";
+		interface Data { coins: number; banned: boolean; ads: boolean; pets: Set<string>; title: string }
+		declare const driver: DataDriver<Data>;
+		declare const profile: Profile<Data>;
+		declare const helper: (data: Data) => unknown;
+		// @ts-expect-error
+		driver.message("a", editing((data, on: boolean) => (data.banned = on)));
+		// @ts-expect-error
+		driver.message<string>("b", editing((data, id) => data.pets.delete(id)));
+		// @ts-expect-error
+		driver.message("c", editing((data) => (data.ads = false)));
+		// @ts-expect-error
+		driver.message("d", editing((data) => { if (data.ads) return false; return true; }));
+		driver.message("e", editing((data, on: boolean) => { data.banned = on; }));
+		driver.message("f", editing((data) => (data.banned = true)));
+		driver.message<number>("g", editing((data, coins) => (data.coins += coins)));
+		driver.message<string>("h", editing((data, title) => (data.title = title)));
+		driver.message<string>("i", editing((data, id) => data.pets.add(id)));
+		driver.message<string>("j", editing((data, id) => { if (data.pets.size() > 9) return false; data.pets.add(id); }));
+		driver.message("k", editing((data) => helper(data)));
+		driver.message("l", editing<Data, number>((data, coins) => (data.coins += coins)));
+		receipts(driver, {
+			// @ts-expect-error
+			1: editing((data) => (data.ads = false)),
+			2: editing((data) => { data.ads = false; }),
+			3: editing((data, receipt) => { if (data.ads) return false; data.coins += receipt.CurrencySpent; return true; }),
+			4: editing((data) => { if (data.ads) return false; data.coins += 1; }),
+			5: editing(() => true),
+			6: editing((data) => (data.banned = true)),
+			7: (data) => (data.ads ? false : { ...data, coins: 1 }),
+			8: () => true,
+		});
+		profile.edit((data) => (data.ads = false));
+		trade(profile, profile, editing((a, b) => a.coins > b.coins));
+		trade(profile, profile, editing(() => false));
+		driver.transaction([profile], editing(([data]) => data.pets.delete("cat")));
+		const [take, decide] = [() => "cat", () => 1];
+		// @ts-expect-error
+		escrow(driver, driver, "a", { take, decide, give: (data) => (data.ads = false) });
+		// @ts-expect-error
+		escrow(driver, driver, "b", { take, decide, refund: (data, id) => data.pets.delete(id) });
+		escrow(driver, driver, "c", { take, decide, give: (data) => (data.ads = true), refund: (data, id) => data.pets.add(id) });
+		escrow<Data, Data, undefined, string, number>(driver, driver, "d", { take, decide, give: (data) => (data.coins += 1) });
+		// @ts-expect-error
+		stock(driver, "e", { count: 1, take, give: (data, id) => data.pets.delete(id) });
+		stock(driver, "f", { count: 1, take, give: (data, id) => { if (data.ads) return false; data.pets.add(id); } });`,
 	"a branded list in a draft": `
 		declare const profile: Profile<{ ids: List<number>; pets: List<{ readonly tags: List<string> }> }>;
 		profile.edit((data) => {

@@ -22,7 +22,7 @@ export function playImpatient(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("impatient");
 	const profile = random.chance(0.3) ? "fast" : "live";
 	const world = drawWorld({ seed, profile, switches: { deferredSignals: random.chance(0.5) } });
-	const ledger = new Ledger(world, HANDLER_SEEDS.includes(seed % 7), seed % 2 === 0, seed % 4 === 0);
+	const ledger = new Ledger(world, HANDLER_SEEDS.includes(seed % 7), seed % 2 === 0);
 	return ledger.findings.play(`seed ${seed}, its impatient players`, () => {
 		for (const userId of USERS) if (random.chance(userId === ABSENT ? 0.6 : 0.04)) fillInbox(world, userId);
 		const crowd = new Crowd(ledger, random);

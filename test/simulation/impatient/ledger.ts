@@ -25,12 +25,14 @@ export class Ledger {
 	/** The number of wages paid so far. */
 	public wages = 0;
 
-	/** @param hasHandlers Whether `onChanged` handlers save and begin commits, even between a gift's two edits. */
+	/**
+	 * @param hasHandlers Whether `onChanged` handlers save and begin commits, even between a gift's two edits.
+	 * @param hasRejections Whether payments fail by a rejected helper, also in trades, instead of by a throw.
+	 */
 	public constructor(
 		public readonly world: World,
 		public readonly hasHandlers = false,
-		public readonly isStrict = false,
-		public readonly isAllOrNothing = false,
+		public readonly hasRejections = false,
 	) {
 		this.findings = new Findings(world);
 		this.edits = new Judge(world, { stores: [PURSES], idsOf }, this.findings);

@@ -48,8 +48,6 @@ export class PetShop {
 			name: PURSES,
 			defaults: NEW_PURSE,
 			platform,
-			strict: ledger.isStrict,
-			allOrNothing: ledger.isAllOrNothing,
 		});
 		this.parcel = this.driver.message<Move>(
 			"parcel",
@@ -124,14 +122,12 @@ export class PetShop {
 		this.expectAtOnce(giver.key, () => giver.edit(editBoth));
 	}
 
-	/** Pays more than `draft` has, and fails: by a throw, or with `allOrNothing` by a rejected helper. */
+	/** Pays more than `draft` has, and fails: by a throw, or else by a rejected helper. */
 	private overpay(giver: Profile<Purse>, draft: Purse, getter: Transactable<Purse>): void {
-		// Without `strict`, only a draft that took a nested call undoes its edits of other profiles.
-		if (this.ledger.isStrict) draft.coins -= FORTUNE;
-		else giver.increment("coins", -FORTUNE);
+		draft.coins -= FORTUNE;
 		getter.edit((data) => (data.coins += FORTUNE));
 		this.ledger.count("payment undone");
-		if (!this.ledger.isAllOrNothing) error("too poor");
+		if (!this.ledger.hasRejections) error("too poor");
 		giver.increment("coins", math.huge);
 	}
 
@@ -171,7 +167,7 @@ export class PetShop {
 			getter,
 			editing((from, to) => {
 				if (!hasGift(from)) return false;
-				if (this.ledger.isAllOrNothing && act.id % 5 === 0) return this.overpay(giver, from, getter);
+				if (this.ledger.hasRejections && act.id % 5 === 0) return this.overpay(giver, from, getter);
 				const [taken, added] = this.handOver(act, from, giver.key, getter.key);
 				apply(from, taken);
 				this.applyTo(getter, to, added);
@@ -265,8 +261,7 @@ export class PetShop {
 	private applyTo(profile: Transactable<Purse>, draft: Purse, move: Move): void {
 		if (profile === this.guild || move.act % 2 === 0) {
 			apply(draft, move);
-			if (this.ledger.isStrict && profile !== this.guild && !profile.data!.acts.includes(move.act))
-				this.ledger.breaks(`a strict draft of ${profile.key} is not shown`);
+			if (!profile.data!.acts.includes(move.act)) this.ledger.breaks(`a draft of ${profile.key} is not shown`);
 			return;
 		}
 		const { acts } = draft;

@@ -31,7 +31,6 @@ function drawOptions(random: SeededRandom): Deployment["options"] {
 		data.isFilled = true;
 	};
 	return {
-		allOrNothing: random.chance(0.5),
 		logStore: random.chance(0.35) ? "dataStore" : undefined,
 		handoff: random.chance(0.08) ? false : undefined,
 		tails: random.chance(0.08) ? false : undefined,
@@ -82,7 +81,7 @@ export function describeDeployment(deployment: Deployment): string {
 	if (library !== undefined) parts.push(`${imports === true ? "importing from" : "for"} ${library}`);
 	if (receiveShared !== undefined) parts.push(`receiveShared ${receiveShared}`);
 	if (steals === true) parts.push("Steal");
-	for (const name of ["allOrNothing", "logStore", "handoff", "tails"] as const)
+	for (const name of ["logStore", "handoff", "tails"] as const)
 		if (options[name] !== undefined) parts.push(`${name} ${options[name]}`);
 	if (options.fill !== undefined) parts.push("fill");
 	return parts.join(", ");

@@ -90,7 +90,6 @@ export function start({ option }: Setup): Game<Profile> {
 	const driver = new Baton.DataDriver<Purse>({
 		name: "Players",
 		defaults: newPurse(),
-		allOrNothing: true,
 		backend,
 		logStore: option === "logStore" ? "dataStore" : undefined,
 		shareWith: option === "shareWith" ? "ProfileStore" : undefined,

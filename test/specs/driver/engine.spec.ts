@@ -43,7 +43,7 @@ export = () => {
 	it("a rejected Promise's error is printed, since Roblox shows no text for a thrown table", () => {
 		const server = new Cloud({ services: "fast" }).startServer({ scripts: false });
 		const baton = server.require<Library>(LIBRARY);
-		const driver = server.run(() => new baton.DataDriver({ name: "PlayerData", defaults: {}, strict: true }));
+		const driver = server.run(() => new baton.DataDriver({ name: "PlayerData", defaults: {} }));
 		const profile = server.run(() => driver.load(1).unwrap());
 		const change: () => unknown = () => Promise.try(() => error("no such pet"));
 		thrownBy(

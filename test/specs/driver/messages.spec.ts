@@ -69,6 +69,12 @@ const KINDS: Readonly<Record<ErrorType, Provocation>> = {
 		profile.update(() => ({ coins: 1 })).unwrap();
 		return profile.save();
 	}),
+	cancelled: called((lobby) =>
+		lobby.driver
+			.load("k")
+			.unwrap()
+			.edit(() => false),
+	),
 	already_loaded: called((lobby) => {
 		load(lobby).unwrap();
 		return load(lobby);

@@ -219,52 +219,6 @@ export = () => {
 		);
 	});
 
-	describe("Baton warns if a function returns false where that cancels nothing", () => {
-		const overdraw = (data: Data) => {
-			data.coins -= 500;
-			return data.coins >= 0;
-		};
-		const KEPT = ["returned false", "data.coins", "is kept"];
-		check("Baton warns of returning false in an edit", KEPT, ({ ann }, nth) => {
-			ann.edit(overdraw);
-			same(ann.data.coins, 100 - 500 * nth, "coins");
-		});
-		check("Baton warns of returning false in a lockless edit", KEPT, ({ bank }) => {
-			const key = bank.lockless("G").unwrap();
-			key.fetch();
-			key.edit(overdraw as never);
-		});
-		check("Baton warns of returning false in a message that has changed the data", KEPT, ({ send }) =>
-			send(editing(overdraw)),
-		);
-		check(
-			"Baton warns of returning false in a message that has changed nothing",
-			["used up", "throw"],
-			({ send }) => send(editing((_data) => false)),
-		);
-		check("Baton warns of returning false in a product that has changed the data", KEPT, ({ buy }) =>
-			buy(editing(overdraw)),
-		);
-		check(
-			"Baton warns of returning false in a product that has changed nothing",
-			["is granted", "throw"],
-			({ buy }) => buy(editing(() => false)),
-		);
-		check("Baton warns of returning false in a give", ['"give"', "cannot decline"], ({ driver, ann }, nth) =>
-			stock(driver, `s${nth}`, { count: 1, take: () => 1, give: () => false }).run(ann),
-		);
-		check(
-			"Baton warns of returning false in a refund",
-			['"refund"', "cannot decline"],
-			({ driver, bank, ann }, nth) =>
-				escrow(driver, bank, `e${nth}`, {
-					take: (data) => (data.coins -= 1),
-					decide: () => false,
-					refund: () => false,
-				}).run(ann, "G"),
-		);
-	});
-
 	describe("Baton warns if a function returns nothing where its intent is unclear", () => {
 		const COMMITS = ["returned nothing", "Return false"];
 		check("Baton warns of returning nothing in a trade that changes nothing", COMMITS, ({ ann, bob }) =>
@@ -412,19 +366,6 @@ export = () => {
 		same(heard.join("\n"), "", "the warnings");
 	});
 
-	describe("Baton warns about a definition that takes payment but can give nothing back", () => {
-		check("Baton warns of a stock without give", ['"Crown"', 'no "give"'], ({ driver }, nth) => {
-			if (nth === 1) stock(driver, "Crown", { count: 1, take: () => 1, refund: nothing });
-		});
-		check(
-			"Baton warns of an escrow with neither give nor refund",
-			['"cash"', "neither"],
-			({ driver, bank }, nth) => {
-				if (nth === 1) escrow(driver, bank, "cash", { take: () => 1, decide: (key) => (key.coins -= 1) });
-			},
-		);
-	});
-
 	describe("errors and warnings suggest a fix", () => {
 		check(
 			"the warning suggests leaving out editing() if it is passed to edit",
@@ -447,14 +388,22 @@ export = () => {
 
 	it("correct edits, messages, purchases, trades, transactions and escrows cause no warning", () => {
 		const heard = warningsOf(({ driver, bank, ann, bob, send, buy }, nth) => {
-			ann.edit((data) => (data.music = false));
+			ann.edit((data) => {
+				data.music = false;
+			});
 			ann.edit((data) => data.coins > 1000 && (data.coins -= 1000));
 			(ann as unknown as Record<string, unknown>).note = nth;
-			send(editing((data) => (data.music = !data.music)));
+			send(
+				editing((data) => {
+					data.music = !data.music;
+				}),
+			);
 			driver
 				.message<void>(
 					`mute${nth}`,
-					editing((data) => (data.music = false)),
+					editing((data) => {
+						data.music = false;
+					}),
 				)
 				.send(USER);
 			buy(editing((data) => (data.coins += 1)));

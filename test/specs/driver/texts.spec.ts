@@ -1,6 +1,6 @@
-import { editing, receipts, trade } from "../../../src";
+import { receipts, trade } from "../../../src";
 import { expectText, failureOf, holds, must, same } from "../assertions";
-import { Coins, play, playWith } from "../game";
+import { play } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
 
 export = () => {
@@ -12,12 +12,12 @@ export = () => {
 		});
 	});
 
-	it('a warning that quotes an error of strict mode has only one warning code and one "Baton:" prefix', () => {
-		playWith<Coins>({ driver: { strict: true } }, (lobby) => {
+	it('a warning that quotes an error has only one warning code and one "Baton:" prefix', () => {
+		play((lobby) => {
 			lobby.join();
-			lobby.run(() => receipts(lobby.driver, { [PRODUCT]: editing(() => false) as never })(receiptOf("P")));
+			lobby.run(() => receipts(lobby.driver, { [PRODUCT]: () => false })(receiptOf("P")));
 			const told = lobby.server.warnings.join();
-			expectText(told, "strict mode", "[purchase_deferred]");
+			expectText(told, "returned false", "[purchase_deferred]");
 			same(told.gsub("%[[%l_]+%]", "")[1], 1, `the codes of ${told}`);
 			same(told.gsub("Baton: ", "")[1], 1, `the prefixes of ${told}`);
 		});

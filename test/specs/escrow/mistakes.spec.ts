@@ -23,7 +23,11 @@ export = () => {
 			check("a take that pays without a refund throws, and takes nothing", (shop, world) => {
 				const { players, counters, server, ann } = shop;
 				const sale = escrow(players, counters, "sale", { take: pay, decide: () => false });
-				const drop = stock(players, "drop", { take: (data) => data.items.push("ticket"), count: 1 });
+				const drop = stock(players, "drop", {
+					take: (data) => data.items.push("ticket"),
+					give: () => {},
+					count: 1,
+				});
 				server.run(() => {
 					thrownBy(() => sale.run(ann.profile, BANK), '"take" of "sale"', 'no "refund"');
 					thrownBy(() => drop.run(ann.profile), '"take" of "drop"', 'no "refund"');

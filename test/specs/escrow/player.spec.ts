@@ -395,7 +395,7 @@ export = () => {
 			play(
 				(shop, world) => {
 					const { Mock } = shop.players as StoreOfProfiles<Wallet>;
-					const hat = stock(Mock, "Hat", { count: 1, take: () => true });
+					const hat = stock(Mock, "Hat", { count: 1, take: () => true, give: () => {} });
 					const profile = shop.server.run(() => Mock.StartSessionAsync("a"));
 					const buy = () => statusOf(shop.server.run(() => hat.run(profile, undefined)));
 					same(
@@ -411,7 +411,7 @@ export = () => {
 	it("an invalid escrow or stock definition or call throws or returns an error that names the mistake", () =>
 		play((shop) => {
 			const { players, counters, ann } = shop;
-			const [take, decide] = [() => true, () => true];
+			const [take, decide, give] = [() => true, () => true, () => {}];
 			const wrong = (value: unknown) => value as never;
 			thrownBy(() => escrow(wrong(counters.name), counters, "a", { take, decide }), "the players' DataDriver");
 			thrownBy(() => escrow(players, wrong("Counters"), "a", { take, decide }), "its second argument");
@@ -419,10 +419,12 @@ export = () => {
 			thrownBy(() => escrow(players, counters, "a", wrong({ take })), 'needs a table with "decide"');
 			thrownBy(() => escrow(players, counters, "a", wrong({ take, decide, gives: take })), 'no option "gives"');
 			thrownBy(() => escrow(players, counters, "a", wrong({ take, decide, give: 1 })), "must be a function");
-			thrownBy(() => escrow(players, counters, "Sword", { take, decide }), "is defined already");
-			thrownBy(() => stock(players, "a", { take, count: 0 }), '"count" must be a whole number');
-			thrownBy(() => stock(players, "a", { take, count: 1, shards: 501 }), "from 1 to 500");
-			thrownBy(() => stock(players, "a".rep(47), { take, count: 1 }), "longer than 46 bytes");
+			thrownBy(() => escrow(players, counters, "Sword", { take, decide, give }), "is defined already");
+			thrownBy(() => escrow(players, counters, "a", { take, decide }), 'needs "give" or "refund"');
+			thrownBy(() => stock(players, "a", wrong({ take, count: 1, refund: give })), 'needs a table with "give"');
+			thrownBy(() => stock(players, "a", { take, give, count: 0 }), '"count" must be a whole number');
+			thrownBy(() => stock(players, "a", { take, give, count: 1, shards: 501 }), "from 1 to 500");
+			thrownBy(() => stock(players, "a".rep(47), { take, give, count: 1 }), "longer than 46 bytes");
 			const order = { tag: "d", coins: PAID };
 			const bank = shop.server.run(() => counters.load("Vault")).unwrap();
 			for (const [profile] of [[undefined], [bank], [{ Data: {} }]])

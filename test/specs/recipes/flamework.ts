@@ -6,7 +6,6 @@ export const options: DriverOptions<{ readonly coins: number; readonly visits: n
 	name: "PlayerData",
 	defaults: { coins: 0, visits: 0 },
 	starter: { coins: 10 },
-	allOrNothing: true,
 };
 
 @Service()

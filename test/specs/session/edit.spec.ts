@@ -244,13 +244,12 @@ export = () => {
 			});
 		});
 
-		it("works for messages and receipts, and returning false does not cancel a message", () => {
+		it("works for messages and receipts", () => {
 			playWith<Data>({ attach: false, driver: { defaults } }, (lobby) => {
 				const gift = lobby.driver.message(
 					"gift",
 					editing((data, pet: Pet) => {
 						data.pets.push(pet);
-						return false;
 					}),
 				);
 				true satisfies Equal<Parameters<typeof gift.send>[1], Pet>;

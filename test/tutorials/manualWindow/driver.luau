@@ -3,7 +3,7 @@
 local Baton = require(game:GetService("ServerScriptService").Baton)
 local pets = require(script.Parent.pets)
 
-local playerData = Baton.DataDriver.new({ name = "PlayerData", defaults = pets.DEFAULTS, allOrNothing = true })
+local playerData = Baton.DataDriver.new({ name = "PlayerData", defaults = pets.DEFAULTS })
 playerData:observe(function(player: Player, profile: any)
 	profile:edit(function(data: any)
 		pets.welcome(player, data)

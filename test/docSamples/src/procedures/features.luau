@@ -127,7 +127,7 @@ end
 
 -- Creates the guilds' driver. `changes` are the options that differ in this version of the game.
 function Features.newGuilds(Baton, changes)
-	local options = { name = "Guilds", defaults = { bank = 0 }, allOrNothing = true }
+	local options = { name = "Guilds", defaults = { bank = 0 } }
 	for name, value in changes or {} do
 		options[name] = value
 	end

@@ -111,7 +111,7 @@ end
 function Live.startBare(cloud, changes)
 	local server = cloud:startServer({ scripts = false })
 	local Baton = server:require("ServerScriptService/Baton")
-	local options = { name = "PlayerData", defaults = { coins = 0 }, allOrNothing = true }
+	local options = { name = "PlayerData", defaults = { coins = 0 } }
 	for name, value in changes or {} do
 		options[name] = value
 	end
