@@ -178,7 +178,7 @@ class OwnOrderedStore implements OrderedStore {
 	}
 
 	public UpdateAsync(key: string, transform: (value: number | undefined) => number | undefined): void {
-		this.cloud.call(() => this.real.UpdateAsync!(key, transform));
+		this.cloud.call(() => this.real.UpdateAsync(key, transform));
 	}
 
 	public RemoveAsync(key: string): void {

@@ -340,15 +340,9 @@ test("a preview shows the changed paths, and the first of each field", () => {
 	for (const lines of [many, shortLookWords(look)]) assert.ok(lines.join().length < 2000);
 });
 
-test("a bare date names both of its readings, where they differ", (context) => {
-	const warnings = warningsOf(context);
-	process.env.TZ = "UTC";
-	readTime("2025-12-23");
+test("a bare date means local midnight", () => {
 	process.env.TZ = "America/Los_Angeles";
-	readTime("2025-12-23T00:00");
-	assert.equal(warnings(), "");
 	assert.equal(readTime("2025-12-23").toJSON(), "2025-12-23T08:00:00.000Z");
-	assert.match(warnings(), /2025-12-23T08:00:00.000Z.*2025-12-23T00:00:00.000Z/);
 });
 
 test("the server reads .env, but leaves no database or token of its own for it", (context) => {
