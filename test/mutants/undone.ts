@@ -51,7 +51,7 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		},
 	},
 	{
-		name: "a function with allOrNothing succeeds without its rejected edit",
+		name: "a function succeeds without its rejected edit",
 		rules: ["E28"],
 		breaks: (load) => {
 			(load("src/editing/functionRun") as { runsAroundEdit: () => Array<never> }).runsAroundEdit = () => [];
@@ -70,6 +70,30 @@ export const undone: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => {
 			const module = load("src/util/threads/defer") as { deferWithFallback: typeof deferWithFallback };
 			module.deferWithFallback = (tasks, body) => tasks.defer(body);
+		},
+	},
+	{
+		name: "a product, message or give that returns false is finished",
+		rules: ["E31"],
+		scriptedOnly,
+		breaks: (load) => {
+			(load("src/editing/answers") as { cancelRun: () => void }).cancelRun = () => {};
+		},
+	},
+	{
+		name: "a trade commits whatever its function returns",
+		rules: ["E31"],
+		scriptedOnly,
+		breaks: (load) => {
+			(load("src/editing/answers") as { checkCommitResult: () => void }).checkCommitResult = () => {};
+		},
+	},
+	{
+		name: "a change removes a field that has a default",
+		rules: ["E32"],
+		scriptedOnly,
+		breaks: (load) => {
+			(load("src/record/migrations") as { removedDefaults: () => void }).removedDefaults = () => {};
 		},
 	},
 	{
