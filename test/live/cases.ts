@@ -31,10 +31,10 @@ const LONGEST = [
 	"gift-in-crash",
 	"gift-by-mail",
 ];
-/** These do not fit into five minutes, and ask nothing of the services that `crash-inventory` does not. */
+/** These would take too long, and ask nothing of the services that `crash-inventory` does not. */
 const LEFT_OUT = ["crash-after-many-servers", "restart-with-notice"];
-/** The approximate limit on the writes of one case. */
-const WRITES = 30;
+/** The budget that a case needs to start. Running cases read the most, and their updates count as reads too. */
+const BUDGET = { writes: 30, reads: 70 };
 /** What a case may take in all. */
 const LIMIT_SECONDS = 480;
 /** A wait may miss its promise by that much: the promises are for Roblox's usual service times. */
@@ -89,7 +89,8 @@ export class CasePlayer {
 	}
 
 	private playOne(each: Scenario, prefix: string): { readonly measured: string; readonly isGood: boolean } {
-		this.stored.waitForBudget(Enum.DataStoreRequestType.StandardWrite, WRITES);
+		this.stored.waitForBudget(Enum.DataStoreRequestType.StandardWrite, BUDGET.writes);
+		this.stored.waitForBudget(Enum.DataStoreRequestType.StandardRead, BUDGET.reads);
 		const cloud = new VirtualCloud(this.platform, this.stored, prefix, LIMIT_SECONDS);
 		this.playing.add(cloud);
 		const seed = math.floor(this.platform.random() * 2 ** 31);
