@@ -1,36 +1,16 @@
-import type { Profile } from "../../src";
 import { simulate, withServer } from "../../kit/cloud/simulate";
 import { CpuClock } from "../cpu";
+import { Call, CALLS } from "./calls";
 import { Grown, Round, Timed } from "./figures";
 import { ODD_ITEMS, scanTimer } from "./oddItems";
 import { OPERATIONS } from "./operations";
-import { Build, Data, listOf, petsOf, petsWithBuffers, Trial, verify } from "./trial";
+import { Build, listOf, Trial, verify } from "./trial";
 
 const GROWTH_ROUNDS = 5;
 /** A copy's speed depends on where its tables lie in memory, so the comparison uses several copies of each build. */
 const COPIES = 8;
 const ROUNDS_PER_COPY = 60;
-const PETS = 200;
 const SCAN_ROUNDS = 200;
-
-/** A call that adds one coin. */
-interface Call {
-	readonly title: string;
-	/** The calls in one round, which should last about a millisecond. */
-	readonly times: number;
-	readonly earn: (profile: Profile<Data>) => unknown;
-	readonly hasBuffers?: boolean;
-}
-
-const addCoin = (data: Data): number => data.coins++;
-const increment: Call["earn"] = (profile) => profile.increment("coins", 1);
-
-const CALLS: ReadonlyArray<Call> = [
-	{ title: "`increment`", times: 200, earn: increment },
-	{ title: "`increment` with a buffer in each pet", times: 1, earn: increment, hasBuffers: true },
-	{ title: "`edit` without a path", times: 4, earn: (profile) => profile.edit(addCoin) },
-	{ title: "`edit` with a path", times: 50, earn: (profile) => profile.edit(addCoin, []) },
-];
 
 /** Times two variants in turns, so that a busy machine slows both alike. Each goes first in every other round. */
 function alternate(rounds: number, base: () => number, other: () => number): Array<Round> {
@@ -71,13 +51,13 @@ export function compareOddItems(build: Build, cpuClock: CpuClock, emit: (row: Ti
 }
 
 /** Returns a function that plays one round, and returns the seconds per call. */
-function callTimer(trial: Trial, { times, earn, hasBuffers }: Call): () => number {
-	const [profile] = trial.profiles(1, hasBuffers ? petsWithBuffers(PETS) : petsOf(PETS));
+function callTimer(trial: Trial, { times, prepare }: Call): () => number {
+	const { profile, earn } = prepare(trial);
 	return () => {
 		const { coins } = profile.data;
 		trial.seconds = 0;
 		trial.time(() => {
-			for (const _ of $range(1, times)) earn(profile);
+			for (const _ of $range(1, times)) earn();
 		});
 		verify("coins", profile.data.coins, coins + times);
 		return trial.seconds / times;
@@ -100,7 +80,7 @@ export function compareWithRelease(
 				const [released, current] = builds.map((build, index) =>
 					callTimer(new Trial(world.startServer(), build, `Players${index}`), call),
 				);
-				for (const round of alternate(ROUNDS_PER_COPY, released, current)) rounds.push(round);
+				for (const round of alternate(call.rounds ?? ROUNDS_PER_COPY, released, current)) rounds.push(round);
 			});
 		}
 		emit({ title: call.title, rounds });
