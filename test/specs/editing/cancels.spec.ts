@@ -1,11 +1,14 @@
 import { transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
-import { expectText, same } from "../assertions";
-import { COMMITS, Data, DELIVERIES, EDITS, forEachWay, Ways, withScene } from "./scene";
+import { expectText, same, thrownBy } from "../assertions";
+import { Change, COMMITS, Data, DELIVERIES, EDITS, forEachWay, Ways, withScene } from "./scene";
 
 const FAILURE = { success: false, message: "Too poor." };
 
-const SENDING: Ways = {
+/** Commits whose own function returns the value. */
+const DECIDING: Ways = {
+	trade: COMMITS.trade,
+	"driver.transaction": COMMITS["driver.transaction"],
 	"a transaction with a message": ({ ann, gift }, change) =>
 		transaction([ann], (ctx) => {
 			const data = { ...ctx.get(ann) } as Data;
@@ -17,57 +20,66 @@ const SENDING: Ways = {
 };
 
 export = () => {
-	it("a commit that returns a string or a failure after changing both sides warns, and commits", () => {
-		for (const strict of [false, true]) {
-			for (const returned of ["the unicorn is gone", FAILURE]) {
-				forEachWay({ ...COMMITS, ...SENDING }, { strict }, (scene, run) => {
-					same(
-						run((data) => [data.coins--, scene.cat.increment("coins", 1), returned][2]),
-						"committed",
-						"the outcome",
-					);
-					scene.expectCoins("49, 50, 51");
-					scene.expectWarnings("cancel_ignored");
-				});
-			}
-		}
+	it("a commit that has changed both sides throws if it returns a string, and is cancelled by a failure", () => {
+		forEachWay(DECIDING, {}, (scene, run) => {
+			const answer = (returned: defined) =>
+				run((data) => [data.coins--, scene.cat.increment("coins", 1), returned][2]);
+			thrownBy(() => answer("the unicorn is gone"), "returned a string", "Return false to cancel");
+			same(answer(FAILURE), false, "the outcome");
+			scene.expectCoins("50, 50, 50");
+			scene.expectWarnings();
+		});
 	});
 
-	it("TradeAsync commits and warns with cancel_ignored if its function returns a string or { success = false }", () => {
+	it("TradeAsync throws if its function returns a string, and is cancelled by { success = false }", () => {
 		withScene({}, (scene) => {
 			const store = create(scene.lobby.server.platform).New("Tables", { coins: 0 });
 			const profile = store.StartSessionAsync("a");
-			store.TradeAsync([profile], () => [profile.Data.coins++, "too poor"][1]);
-			store.TradeAsync([profile], () => [profile.Data.coins++, store.MessageAsync("b", {}), FAILURE][2]);
-			same(profile.Data.coins, 2, "the coins");
-			scene.expectWarnings("cancel_ignored", "cancel_ignored");
+			thrownBy(
+				() => store.TradeAsync([profile], () => [profile.Data.coins++, "too poor"][1]),
+				"returned a string",
+			);
+			const [, problem] = store.TradeAsync(
+				[profile],
+				() => [profile.Data.coins++, store.MessageAsync("b", {}), FAILURE][2],
+			);
+			same(problem, "cancelled", "the problem");
+			same(profile.Data.coins, 0, "the coins");
+			scene.expectWarnings();
 		});
 	});
 
-	it("a function that changes data and returns { success = false } keeps the change and warns, even with strict", () => {
-		const others: Ways = {
-			product: (scene, change) => scene.buy(change),
-			take: (scene, change) => scene.sell(change),
-		};
-		forEachWay({ ...EDITS, ...COMMITS, ...others }, { strict: true }, (scene, run) => {
-			run((data) => [data.coins--, FAILURE][1]);
-			scene.expectCoins("49, 50, 50");
-			expectText(scene.lobby.server.warnings.join(), "returned { success = false }");
+	it("a function that changes data and returns { success = false } changes nothing, and its caller is told", () => {
+		const change: Change = (data) => [data.coins--, FAILURE][1];
+		forEachWay(EDITS, {}, (scene, run) => {
+			thrownBy(() => run(change), "returned false or another failure");
+			scene.expectCoins("50, 50, 50");
+		});
+		withScene({}, (scene) => {
+			for (const [name, commit] of pairs(COMMITS)) same(commit(scene, change), false, `the outcome of ${name}`);
+			same(scene.buy(change), false, "the grant");
+			same(scene.sell(change).unwrap().status, "cancelled", "the sale");
+			scene.expectCoins("50, 50, 50");
 		});
 	});
 
-	it("a message or give that changes nothing and returns { success = false } causes a warning", () => {
+	it("a message or give that changes nothing and returns { success = false } waits for the next load, with a warning", () => {
 		forEachWay(DELIVERIES, {}, (scene, run) => {
 			run(() => FAILURE);
-			expectText(scene.lobby.server.warnings.join(), "changed nothing");
+			expectText(scene.lobby.server.warnings.join(), "another failure", "the next load");
 		});
 	});
 
-	it("returning { success = true }, or a value that was just assigned to the draft, causes no warning", () => {
-		forEachWay({ ...EDITS, ...COMMITS }, { strict: true }, (scene, run) => {
+	it("{ success = true } keeps the changes, and so does a string that an edit has just assigned to its draft", () => {
+		forEachWay({ ...EDITS, ...COMMITS }, {}, (scene, run) => {
 			run((data) => [data.coins--, { success: true }][1]);
-			for (const value of ["King", FAILURE])
-				run((data: Data & { last?: unknown }) => [scene.cat.increment("xp", 1), (data.last = value)][1]);
+			scene.expectCoins("49, 50, 50");
+			scene.expectWarnings();
+		});
+		forEachWay({ ...EDITS, "ctx.edit": COMMITS["ctx.edit"] }, {}, (scene, run) => {
+			run((data: Data & { last?: string }) => [scene.cat.increment("coins", 1), (data.last = "King")][1]);
+			same((scene.ann.data as { last?: string }).last, "King", "the field");
+			scene.expectCoins("50, 50, 51");
 			scene.expectWarnings();
 		});
 	});

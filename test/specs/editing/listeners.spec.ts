@@ -8,9 +8,13 @@ let stocks = 0;
 const WRAPPERS: Ways = {
 	"no function": (_, change) => change(undefined!),
 	edit: ({ bob }, change) => bob.edit(change),
-	"an edit that throws": ({ bob }, change) => pcall(() => bob.edit((data) => [change(data), error("no luck")])),
 	"a nested edit": ({ bob }, change) => bob.edit(() => bob.edit(change)),
-	"a lockless edit": ({ lobby }, change) => lobby.driver.lockless("Guild").unwrap().edit(change),
+};
+
+/** Calls that run a function without yielding, and then undo its edits. */
+const FAILING: Ways = {
+	"an edit that throws": ({ bob }, change) => pcall(() => bob.edit((data) => [change(data), error("no luck")])),
+	"a lockless edit": ({ lobby }, change) => pcall(() => lobby.driver.lockless("Guild").unwrap().edit(change)),
 	"a take that declines": ({ bob, lobby }, change) => {
 		const take = (data: Data) => [change(data), false][1];
 		return stock(lobby.driver, `S${++stocks}`, { count: 1, take, give: () => {} }).run(bob, undefined);
@@ -76,15 +80,20 @@ export = () => {
 	});
 
 	it("a listener with a re-entrancy flag runs once per outside change, even if it edits inside another edit", () => {
-		forEachWay(WRAPPERS, {}, (scene, run) => {
-			const { ann } = scene;
-			scene.guild();
-			ann.onChanged.once(() => ann.increment("coins", 1));
-			const second = ann.onChanged.connect(flagged(() => run(() => ann.increment("xp", 1))));
-			ann.increment("coins", 1);
-			second.disconnect();
-			same(ann.data.xp, 2, "the listener's edits");
-		});
+		for (const ways of [WRAPPERS, FAILING])
+			forEachWay(ways, {}, (scene, run) => {
+				const { ann } = scene;
+				scene.guild();
+				ann.onChanged.once(() => ann.increment("coins", 1));
+				let edits = 0;
+				const second = ann.onChanged.connect(
+					flagged(() => run(() => ann.increment("xp", 1).success && edits++)),
+				);
+				ann.increment("coins", 1);
+				second.disconnect();
+				same(edits, 2, "the listener's edits");
+				same(ann.data.xp, ways === FAILING ? 0 : 2, "the edits that were kept");
+			});
 	});
 
 	it("a listener with a re-entrancy flag receives a later listener's edit after it has returned", () => {

@@ -3,10 +3,10 @@ import { create } from "../../../src/dropIn/profileStore";
 import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { recordWith } from "../game";
 import { receiptOf } from "../receipts/shop";
-import { warningSignalOf } from "../../../src/util/diagnostics/warnings";
 import { Change, COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, never, Ways, withScene } from "./scene";
 
-const KEEPING: Ways = { ...EDITS, ...DELIVERIES, product: (scene, change) => scene.buy(change) };
+/** Functions whose failure is a warning, and which run again later. */
+const RETRIED: Ways = { ...DELIVERIES, product: (scene, change) => scene.buy(change) };
 
 const earnAndThrow: Change = async (data) => {
 	data.coins += 5;
@@ -17,7 +17,7 @@ const richer = (async (data: Data) => ({ ...data, coins: data.coins + 1 })) as n
 
 export = () => {
 	it("an async function that never awaits works in an edit or commit without a warning", () => {
-		forEachWay({ ...KEEPING, ...COMMITS }, { strict: true }, (scene, run) => {
+		forEachWay({ ...EDITS, ...RETRIED, ...COMMITS }, {}, (scene, run) => {
 			run(async (data) => (data.coins += 5));
 			scene.expectCoins("55, 50, 50");
 			scene.expectWarnings();
@@ -37,7 +37,7 @@ export = () => {
 		});
 	});
 
-	it("TradeAsync uses a settled Promise's result, and warns of a pending one", () => {
+	it("TradeAsync uses a settled Promise's result, and throws for a pending one", () => {
 		withScene({}, (scene) => {
 			const store = create(scene.lobby.server.platform).New("Tables", { coins: 0 });
 			const profile = store.StartSessionAsync("a");
@@ -50,8 +50,9 @@ export = () => {
 			);
 			thrownBy(() => run(earnAndThrow), "no luck");
 			same(profile.Data.coins, 0, "the coins");
-			run(never);
-			scene.expectWarnings("promise_pending");
+			thrownBy(() => run(async (data) => [data.coins++, await never()]), "pending Promise");
+			same(profile.Data.coins, 0, "the coins");
+			scene.expectWarnings();
 		});
 	});
 
@@ -79,14 +80,20 @@ export = () => {
 			lobby.world.store("Old").set("migrated", recordWith(defaults));
 			lobby.world.store("Old").set("imported", defaults);
 			const migrations = [{ name: "richer", migrate: richer }];
-			const driver = lobby.newDriver({ name: "Old", defaults, migrations, importLegacy: richer });
+			const driver = lobby.newDriver({
+				name: "Old",
+				defaults,
+				migrations,
+				importLegacy: richer,
+				migrateImports: false,
+			});
 			driver.message<number>("richer", richer).send("migrated", 1).unwrap();
 			same(driver.load("migrated").unwrap().data.coins, 52, "the migrated coins");
 			same(driver.load("imported").unwrap().data.coins, 51, "the imported coins");
 		});
 	});
 
-	it("take and decide may return a resolved Promise, and a pending one from take fails with invalid_data", () => {
+	it("take and decide may return a resolved Promise, and a pending one from take throws", () => {
 		withScene({}, (scene) => {
 			const { ann, lobby } = scene;
 			const deposit = escrow(lobby.driver, lobby.newDriver({ name: "Bank", defaults }), "deposit", {
@@ -95,17 +102,21 @@ export = () => {
 				refund: (data) => (data.coins += 5),
 			});
 			same(deposit.run(ann, "Guild").unwrap().answer, 55, "the answer");
-			same(failureOf(scene.sell(never)).type, "invalid_data", "the error");
+			thrownBy(() => scene.sell(never), "pending Promise");
 			thrownBy(() => scene.sell(earnAndThrow), "no luck");
 			scene.expectCoins("45, 50, 50");
 		});
 	});
 
-	it("outside commits, a rejected Promise keeps the changes of its draft, and warns", () => {
-		forEachWay(KEEPING, {}, (scene, run) => {
+	it("outside commits, a rejected Promise also discards the changes of its draft, and its error is reported", () => {
+		forEachWay(EDITS, {}, (scene, run) => {
+			thrownBy(() => run(earnAndThrow), "no luck");
+			scene.expectCoins("50, 50, 50");
+		});
+		forEachWay(RETRIED, {}, (scene, run) => {
 			run(earnAndThrow);
-			scene.expectCoins("55, 50, 50");
-			scene.expectWarnings("promise_rejected");
+			scene.expectCoins("50, 50, 50");
+			same(scene.lobby.warned("no luck"), 1, "the warnings");
 		});
 	});
 
@@ -123,31 +134,37 @@ export = () => {
 		});
 	});
 
-	it("a function that returns a pending Promise keeps its changes so far, and warns once with promise_pending", () => {
-		forEachWay({ ...KEEPING, ...COMMITS }, {}, (scene, run) => {
-			for (const _ of $range(1, 2)) run(async (data) => [(data.coins += 5), await never()]);
-			scene.expectCoins("60, 50, 50");
-			scene.expectWarnings("promise_pending");
+	it("a function that returns a pending Promise fails, and its changes so far are discarded", () => {
+		const change: Change = async (data) => [(data.coins += 5), await never()];
+		forEachWay({ ...EDITS, ...COMMITS }, {}, (scene, run) => {
+			thrownBy(() => run(change), "pending Promise");
+			scene.expectCoins("50, 50, 50");
+		});
+		forEachWay(RETRIED, {}, (scene, run) => {
+			run(change);
+			scene.expectCoins("50, 50, 50");
+			same(scene.lobby.warned("pending Promise"), 1, "the warnings");
 		});
 	});
 
-	it("promise_pending has the severity error, and names each call site that passed an async function", () => {
+	it("the error for a pending Promise names the call site that passed the async function", () => {
 		withScene({}, (scene) => {
-			const { ann, bob, lobby } = scene;
-			const severities = new Array<string>();
-			warningSignalOf(lobby.server.platform).connect(({ severity }) => severities.push(severity));
-			ann.edit(async () => never());
-			ann.edit(async () => never());
-			scene.guild().edit(async () => never());
-			trade<Data>(
-				ann,
-				bob,
-				editing(async () => never()),
-			);
-			transaction([ann], (async () => never()) as never);
-			scene.wait();
-			same(severities.join(), "error, error, error, error, error", "the severities");
-			for (const text of lobby.server.warnings) expectText(text, "promises.spec:");
+			const { ann, bob } = scene;
+			const calls = [
+				() => ann.edit(async () => never()),
+				() => scene.guild().edit(async () => never()),
+				() =>
+					trade<Data>(
+						ann,
+						bob,
+						editing(async () => never()),
+					),
+				() => transaction([ann], (async () => never()) as never),
+			];
+			for (const call of calls) {
+				const [place] = thrownBy(call).match("the function at (%S+) returned a pending Promise");
+				expectText(tostring(place), "promises.spec:");
+			}
 		});
 	});
 
@@ -163,16 +180,20 @@ export = () => {
 		});
 	});
 
-	it("a Promise from fill never fails a load", () => {
+	it("a pending or rejected Promise from fill fails the load", () => {
 		const fills: Array<[Change, string]> = [
-			[never, "promise_pending"],
-			[() => Promise.reject("no luck"), "promise_rejected"],
+			[never, "pending Promise"],
+			[() => Promise.reject("no luck"), "no luck"],
 		];
-		for (const [fill, code] of fills) withScene({ fill, strict: true }, (scene) => scene.expectWarnings(code));
+		for (const [fill, text] of fills)
+			withScene({}, ({ lobby }) => {
+				const driver = lobby.newDriver({ name: "Filled", defaults, fill });
+				expectText(failureOf(driver.load("Key")).message, '"fill"', text);
+			});
 	});
 
 	it("Promises are recognized by their methods, and other objects are left alone", () => {
-		withScene({ strict: true }, (scene) => {
+		withScene({}, (scene) => {
 			const foreign = {
 				andThen: () => {},
 				getStatus: () => "Resolved",
@@ -183,12 +204,14 @@ export = () => {
 				false,
 				"the outcome",
 			);
-			for (const other of [{ andThen: 1 }, setmetatable({}, { __index: () => error("no such member") })])
+			for (const other of [{ andThen: 1 }, setmetatable({}, { __index: () => error("no such member") })]) {
 				same(
-					COMMITS.trade(scene, () => other),
+					COMMITS["ctx.edit"](scene, (data) => [data.coins++, other][1]),
 					"committed",
 					"the outcome",
 				);
+				thrownBy(() => COMMITS.trade(scene, () => other), "returned a table");
+			}
 		});
 	});
 };

@@ -4,7 +4,7 @@ import { create } from "../../../src/dropIn/profileStore";
 import { deepClone } from "../../../src/util/deepClone";
 import { sameData } from "../../../src/util/sameData";
 import { must, same } from "../assertions";
-import { Call, DROP_IN, expected, GUILD, Mode, randomCall, Transfer } from "./randomCalls";
+import { Call, DROP_IN, expected, GUILD, randomCall, Transfer } from "./randomCalls";
 import { Data, defaults, flagged, Scene, withScene } from "./scene";
 
 /** The data with the fields that listeners derive. */
@@ -13,14 +13,13 @@ type Drafts = ReadonlyMap<number, Data>;
 
 interface Stage {
 	readonly profiles: ReadonlyArray<Profile<Data>>;
-	readonly strict: boolean;
 	readonly commit: (owners: ReadonlyArray<number>, change: (...drafts: Array<Data>) => boolean) => unknown;
 	/** Counts reads of `profile.data` that differ from the draft. A throw would pass for the call's own failure. */
 	staleReads: number;
 }
 
 function transfer({ from, to, coins, method, creditsFirst }: Transfer, stage: Stage, drafts: Drafts): void {
-	const { profiles, strict } = stage;
+	const { profiles } = stage;
 	const current = (owner: number) => drafts.get(owner) ?? (profiles[owner].data as Data);
 	const first = current(from).pets[0] as Data["pets"][0] | undefined;
 	const pet = to === DROP_IN || from === DROP_IN ? (deepClone(first) as typeof first) : first;
@@ -34,15 +33,14 @@ function transfer({ from, to, coins, method, creditsFirst }: Transfer, stage: St
 		};
 		const changed = (data: Data): Data => change({ ...data, pets: [...data.pets] });
 		const read = (draft: Data): unknown => sameData(profile.data, draft) || stage.staleReads++;
-		const showsDraft = strict && owner < GUILD;
 		const isDirect = drafts.has(owner) && (method === "direct" || owner >= GUILD);
 		if (isDirect) change(drafts.get(owner)!);
 		else if (method === "field") {
-			assert(profile.set("pets", changed(strict ? (profile.data as Data) : current(owner)).pets).success);
+			assert(profile.set("pets", changed(profile.data as Data).pets).success);
 			assert(profile.increment("coins", owner === to ? coins : -coins).success);
 		} else if (method === "update") assert(profile.update((data) => changed(data as Data)).success);
-		else assert(profile.edit((data) => [change(data), showsDraft && read(data)]).success);
-		if (showsDraft || !isDirect) read(current(owner));
+		else assert(profile.edit((data) => [change(data), read(data)]).success);
+		if (owner !== DROP_IN) read(current(owner));
 	}
 }
 
@@ -50,8 +48,6 @@ function perform(call: Call, stage: Stage, outer: Drafts): void {
 	const first = stage.profiles[call.owners[0]];
 	const change = (...own: Array<Data>): boolean => {
 		const drafts = new Map([...outer, ...call.owners.map((owner, index) => [owner, own[index]] as const)]);
-		// Without `strict`, an edit is undone only if its draft took a nested call.
-		if (!stage.strict && !call.isCommit) first.increment("coins", 0);
 		for (const step of call.steps) {
 			if ("steps" in step) perform(step, stage, drafts);
 			else if ("rejects" in step) stage.profiles[step.rejects].increment("coins", math.huge);
@@ -81,8 +77,7 @@ function addListeners(profile: Profile<Data>, neighbor: Profile<Data>): void {
 const summary = (all: ReadonlyArray<Data>): string =>
 	all.map(({ coins, pets }) => `${coins} [${pets.map(({ name }) => name).join()}]`).join();
 
-function playCalls(scene: Scene, seed: number, mode: Mode, hasRejected = false): void {
-	const { strict } = mode;
+function playCalls(scene: Scene, seed: number, hasRejected: boolean): void {
 	const { lobby } = scene;
 	const random = new SeededRandom(seed);
 	const players = [scene.ann, scene.bob, scene.cat];
@@ -98,7 +93,7 @@ function playCalls(scene: Scene, seed: number, mode: Mode, hasRejected = false):
 			editing((drafts) => change(...drafts)),
 		);
 	};
-	const stage: Stage = { profiles, strict, commit, staleReads: 0 };
+	const stage: Stage = { profiles, commit, staleReads: 0 };
 	const heard = profiles.map(({ data }) => data);
 	players.forEach((profile, index) => addListeners(profile, players[(index + 1) % 3]));
 	profiles.forEach((profile, index) =>
@@ -114,7 +109,7 @@ function playCalls(scene: Scene, seed: number, mode: Mode, hasRejected = false):
 	for (const nth of $range(1, 40)) {
 		const where = `at call ${nth} of seed ${seed}`;
 		const [call, before] = [randomCall(random, 0, hasRejected), model];
-		[model] = expected(call, before, [DROP_IN], mode);
+		[model] = expected(call, before, [DROP_IN]);
 		if (model !== before) changes += 1;
 		perform(call, stage, new Map([[DROP_IN, dropIn.Data]]));
 		const all = allData();
@@ -139,24 +134,17 @@ function playCalls(scene: Scene, seed: number, mode: Mode, hasRejected = false):
 		}
 	}
 	must(changes > 0 && changes < 40, `seed ${seed} needs calls that succeed and calls that fail`);
-	if (strict) same(lobby.warned("[stale_read]"), 0, "the warnings");
 	for (const profile of profiles) profile.save().unwrap();
 	const records = [...profiles.map(({ key }) => lobby.record(key)!.Data as Data), store.GetAsync("a")!.Data];
 	same(summary(records), summary(model), "the records");
 }
 
-function playSeeds(first: number, last: number): void {
-	for (const seed of $range(first, last)) {
-		const strict = seed % 2 === 0;
-		withScene({ strict }, (scene) => playCalls(scene, seed, { strict }));
-	}
+function playSeeds(first: number, last: number, hasRejected = false): void {
+	for (const seed of $range(first, last)) withScene({}, (scene) => playCalls(scene, seed, hasRejected));
 }
 
 function playRejections(first: number, last: number): void {
-	for (const seed of $range(first, last)) {
-		const mode = { strict: seed % 4 !== 1, allOrNothing: seed % 2 === 0 };
-		withScene(mode, (scene) => playCalls(scene, seed, mode, true));
-	}
+	playSeeds(first, last, true);
 }
 
 export = () => {
@@ -164,8 +152,7 @@ export = () => {
 		playSeeds(1, 4));
 	it("rule E26: random nested edits and commits give the same data as plain tables for 100 more seeds [long]", () =>
 		playSeeds(5, 104));
-	it("rule E28: in random nested calls, a rejected edit fails the calls around it only with allOrNothing", () =>
-		playRejections(1, 4));
-	it("rule E28: a rejected edit fails the random calls around it only with allOrNothing, for 100 more seeds [long]", () =>
+	it("rule E28: in random nested calls, a rejected edit fails the calls around it", () => playRejections(1, 4));
+	it("rule E28: a rejected edit fails the random calls around it, for 100 more seeds [long]", () =>
 		playRejections(5, 104));
 };

@@ -22,11 +22,6 @@ export interface Rejected {
 	readonly rejects: number;
 }
 
-export interface Mode {
-	readonly strict: boolean;
-	readonly allOrNothing?: boolean;
-}
-
 /** An edit of one profile or a commit, whose failure the caller ignores. */
 export interface Call {
 	readonly isCommit: boolean;
@@ -58,19 +53,14 @@ export function randomCall(random: SeededRandom, depth: number, hasRejected: boo
  * Returns what `call` makes of plain tables, and whether it or an edit inside it is rejected. `open` lists the profiles
  * that are not checked at this depth.
  */
-export function expected(
-	call: Call,
-	before: Array<Data>,
-	open: ReadonlyArray<number>,
-	mode: Mode,
-): [Array<Data>, boolean] {
+export function expected(call: Call, before: Array<Data>, open: ReadonlyArray<number>): [Array<Data>, boolean] {
 	const inside = [...open, ...call.owners];
 	let all = deepClone(before) as Array<Data>;
 	let hasRejection = false;
 	for (const step of call.steps) {
 		if ("rejects" in step) hasRejection = true;
 		else if ("steps" in step) {
-			const [after, isRejected] = expected(step, all, inside, mode);
+			const [after, isRejected] = expected(step, all, inside);
 			all = after;
 			hasRejection ||= isRejected;
 		} else {
@@ -81,10 +71,7 @@ export function expected(
 			if (from.coins < 0 && !inside.includes(step.from)) return [before, true];
 		}
 	}
-	const isCancelled = call.ending === "cancel" && (mode.strict || call.isCommit);
-	if (call.ending === "throw" || isCancelled) return [before, hasRejection];
+	if (call.ending !== "return") return [before, hasRejection];
 	if (call.owners.some((owner) => all[owner].coins < 0 && !open.includes(owner))) return [before, true];
-	// `TradeAsync` lists no driver that could have the option.
-	const isAllOrNothing = mode.allOrNothing === true && !call.owners.includes(DROP_IN);
-	return [hasRejection && isAllOrNothing ? before : all, hasRejection];
+	return [hasRejection ? before : all, hasRejection];
 }

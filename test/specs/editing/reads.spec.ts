@@ -1,14 +1,13 @@
 import { editing, transaction } from "../../../src";
-import { expectText, same, thrownBy } from "../assertions";
+import { same, thrownBy } from "../assertions";
 import { Change, COMMITS, defaults, DELIVERIES, EDITS, forEachWay, pay, petsOf, Ways, withScene } from "./scene";
 
-const STRICT = { strict: true };
 const OTHERS: Ways = { product: (scene, change) => scene.buy(change), take: (scene, change) => scene.sell(change) };
 
 export = () => {
-	describe("with strict, profile.data", () => {
+	describe("profile.data", () => {
 		it("shows the draft's changes inside an edit, commit, message, product or escrow function", () => {
-			forEachWay({ ...EDITS, ...COMMITS, ...DELIVERIES, ...OTHERS }, STRICT, (scene, run) => {
+			forEachWay({ ...EDITS, ...COMMITS, ...DELIVERIES, ...OTHERS }, {}, (scene, run) => {
 				run((data) => {
 					data.coins += 500;
 					data.coins = scene.ann.data.coins + 50;
@@ -20,7 +19,7 @@ export = () => {
 		});
 
 		it("shows the draft to listeners, spawned threads and async functions", () => {
-			withScene(STRICT, (scene) => {
+			withScene({}, (scene) => {
 				const { ann, bob, cat, lobby } = scene;
 				const seen = new Array<number>();
 				const read = () => seen.push(ann.data.coins);
@@ -33,7 +32,7 @@ export = () => {
 		});
 
 		it("still shows a draft's new write after 70 reads of a large profile in the same edit [long]", () => {
-			withScene({ ...STRICT, starter: { pets: table.create(1000, { name: "cat" }) } }, ({ ann }) => {
+			withScene({ starter: { pets: table.create(1000, { name: "cat" }) } }, ({ ann }) => {
 				ann.edit((data) => {
 					for (const _ of $range(1, 70)) same(ann.data.coins, 50, "the coins");
 					data.coins += 1;
@@ -43,7 +42,7 @@ export = () => {
 		});
 
 		it("is a frozen copy of the draft whose items a nested update can match by identity", () => {
-			withScene(STRICT, ({ ann }) => {
+			withScene({}, ({ ann }) => {
 				ann.edit((data) => {
 					const pet = { name: "cat" };
 					data.pets.push({ name: "egg" }, pet);
@@ -57,7 +56,7 @@ export = () => {
 		});
 
 		it("shows a draft that is unstorable for a while, and drops the writes of a failed inner edit", () => {
-			withScene(STRICT, (scene) => {
+			withScene({}, (scene) => {
 				const { ann, bob } = scene;
 				ann.edit((data) => {
 					data.coins = math.huge;
@@ -71,7 +70,7 @@ export = () => {
 		});
 
 		it("shows a transaction's changes after each ctx.edit and ctx.set, and the old data after a cancel", () => {
-			withScene(STRICT, (scene) => {
+			withScene({}, (scene) => {
 				const profile = scene.ann;
 				const seen = new Array<number>();
 				const read = () => seen.push(profile.data.coins);
@@ -92,39 +91,42 @@ export = () => {
 			});
 		});
 
-		it("keeps showing a lockless key's old data, and warns of a read after a change", () => {
+		it("shows the draft of a lockless key, in every handle", () => {
 			const ways: Ways = {
-				edit: (scene, change) => scene.guild().edit(change),
+				edit: (scene, change) => scene.guild().edit(change).unwrap(),
 				"driver.transaction": (scene, change) =>
-					scene.lobby.driver.transaction(
-						[scene.guild()],
-						editing(([data]) => change(data)),
-					),
+					scene.lobby.driver
+						.transaction(
+							[scene.guild()],
+							editing(([data]) => change(data)),
+						)
+						.unwrap(),
 			};
-			forEachWay(ways, STRICT, (scene, run) => {
+			forEachWay(ways, {}, (scene, run) => {
 				const coins = () => scene.lobby.driver.lockless("Guild").unwrap().data!.coins;
-				run((data) => (data.coins = coins() + 1));
+				run((data) => {
+					data.coins = coins() + 1;
+					data.coins = coins() + 1;
+				});
+				same(coins(), 52, "the coins");
+				same(scene.guild().data!.coins, 52, "the coins after a rerun");
 				scene.expectWarnings();
-				let seen: unknown;
-				run((data) => [data.coins++, (seen ??= coins() - data.coins)]);
-				same(seen, -1, "the difference");
-				scene.expectWarnings("lockless_read");
 			});
-			withScene(STRICT, (scene) => {
+			withScene({}, (scene) => {
 				const guild = scene.guild();
 				transaction([scene.ann, guild], (ctx) => {
-					ctx.edit(guild, (data) => (data.coins = 0));
+					ctx.edit(guild, (data) => (data.coins = 7));
 					ctx.edit(scene.ann, (data) => (data.coins += guild.data!.coins));
 				}).unwrap();
-				scene.expectCoins("100, 50, 50");
-				scene.expectWarnings("lockless_read");
+				scene.expectCoins("57, 50, 50");
+				scene.expectWarnings();
 			});
 		});
 
-		it("shows the drafts of other drivers inside a strict commit", () => {
+		it("shows the drafts of other drivers inside a commit", () => {
 			withScene({}, (scene) => {
 				const { ann, bob, lobby } = scene;
-				const bank = lobby.newDriver({ name: "Bank", defaults, strict: true }).load("Bank").unwrap();
+				const bank = lobby.newDriver({ name: "Bank", defaults }).load("Bank").unwrap();
 				transaction([ann, bank], (ctx) => {
 					ctx.edit(ann, (data) => [
 						data.coins++,
@@ -136,53 +138,35 @@ export = () => {
 		});
 
 		it("being read does not stop a nested update that ignores its argument from throwing if it overwrites the draft", () => {
-			withScene(STRICT, ({ ann }) => {
+			withScene({}, ({ ann }) => {
 				const change: Change = (data) => [data.xp++, ann.data, ann.update(() => defaults)];
 				thrownBy(() => ann.edit(change), "would overwrite");
 			});
 		});
 	});
 
-	it("without strict, profile.data shows the old data inside an edit, and stale_read names the read's and the edit's lines", () => {
-		forEachWay({ ...EDITS, ...OTHERS }, {}, (scene, run) => {
-			const read = () => same(scene.ann.data.xp % 2, 0, "the stale read");
-			const changes: Array<Change> = [
-				(data) => [data.xp++, read(), data.xp++][0],
-				(data) => [data.xp--, read(), data.xp--][0],
-			];
-			for (const change of changes) run(change);
-			scene.expectWarnings("stale_read", "stale_read");
-			changes.forEach((change, index) =>
-				expectText(
-					scene.lobby.server.warnings[index],
-					`reads.spec:${debug.info(read, "l")[0] + 1} does not show`,
-					`reads.spec:${debug.info(change, "l")[0]} (key`,
-				),
-			);
+	it("a nested update that ignores its argument causes no warning if its result is built from the current profile.data", () => {
+		withScene({}, (scene) => {
+			const { ann } = scene;
+			const isGranted = scene.buy(() => {
+				ann.increment("coins", 100);
+				const spent = { ...ann.data, coins: ann.data.coins - 100, xp: 1 };
+				ann.update(() => spent);
+			});
+			same(`${isGranted} ${ann.data.coins} ${ann.data.xp}`, "true 50 1", "the purchase");
+			scene.expectWarnings();
 		});
 	});
 
-	it("a nested update that ignores its argument causes no warning if its result is built from the current profile.data", () => {
-		for (const strict of [false, true]) {
-			withScene({ strict }, (scene) => {
-				const { ann } = scene;
-				const isGranted = scene.buy(() => {
-					ann.increment("coins", 100);
-					const spent = { ...ann.data, coins: ann.data.coins - 100, xp: 1 };
-					ann.update(() => spent);
-				});
-				same(`${isGranted} ${ann.data.coins} ${ann.data.xp}`, "true 50 1", "the purchase");
-				scene.expectWarnings();
-			});
-		}
-	});
-
-	it("with strict, a nested update that returns a copy from before the edit throws lost_write, even after a read of profile.data", () => {
-		withScene({ ...STRICT, starter: { pets: [{ name: "dragon" }] } }, ({ ann, bob }) => {
+	it("a nested update that returns a copy from before the edit throws, even after a read of profile.data", () => {
+		withScene({ starter: { pets: [{ name: "dragon" }] } }, ({ ann, bob }) => {
 			bob.onChanged.connect(() => ann.data.xp);
 			const old = ann.data;
 			for (const change of [() => pay(ann, bob, 50), () => [ann.set("pets", []), ann.data.xp]])
-				thrownBy(() => ann.edit(() => [change(), ann.update(() => ({ ...old, xp: 1 }))]), "lost_write");
+				thrownBy(
+					() => ann.edit(() => [change(), ann.update(() => ({ ...old, xp: 1 }))]),
+					"restored the old data",
+				);
 		});
 	});
 };

@@ -15,7 +15,11 @@ function startTrade({ bob, cat }: Scene): unknown {
 	return trade<Data>(
 		bob,
 		cat,
-		editing((a, b) => [(a.coins -= 5), (b.coins += 5)]),
+		editing((a, b) => {
+			a.coins -= 5;
+			b.coins += 5;
+			return true;
+		}),
 	).unwrap();
 }
 
@@ -54,14 +58,14 @@ export = () => {
 		});
 	});
 
-	it("a failed inner edit is undone in every draft and profile, and the outer function continues", () => {
+	it("an inner edit that throws is undone in every draft and profile, and the outer function continues", () => {
 		forEachWay({ ...EDITS, ...COMMITS }, {}, (scene, run) => {
 			const { ann, bob, cat } = scene;
 			run((data) => {
 				pay(ann, bob, 1);
 				pcall(() => ann.edit(() => [pay(ann, bob, 2), pay(cat, ann, 4), fail()]));
 				pcall(() => bob.edit(() => [(data.coins -= 8), bob.increment("coins", 8), fail()]));
-				bob.edit(() => pay(bob, ann, 100));
+				pcall(() => bob.edit(() => !pay(bob, ann, 10)));
 				scene.expectCoins("49, 51, 50");
 			});
 			scene.expectCoins("49, 51, 50");
@@ -110,7 +114,11 @@ export = () => {
 			const add = (coins: number) => [guild, unfetched].map((each) => each.increment("coins", coins));
 			const heard = new Array<number>();
 			guild.onChanged.connect(({ coins }) => heard.push(coins));
-			run(() => [add(1), inFailingEdit(scene, () => [add(2), add(4)]), add(8)]);
+			run(() => {
+				add(1);
+				inFailingEdit(scene, () => [add(2), add(4)]);
+				add(8);
+			});
 			same(heard.join(), "51, 53, 57, 51, 59", "the events");
 			for (const each of [guild, unfetched]) {
 				each.save().unwrap();
@@ -130,7 +138,7 @@ export = () => {
 	});
 
 	it("a release spawned inside an edit keeps the edits of its onReleasing handlers", () => {
-		withScene({ strict: true }, (scene) => {
+		withScene({}, (scene) => {
 			const { ann, bob, lobby } = scene;
 			ann.onReleasing(() => pay(ann, bob, 5));
 			ann.edit(() => lobby.server.task.spawn(() => ann.release()));
@@ -139,10 +147,12 @@ export = () => {
 		});
 	});
 
-	it("undoing a lockless edit keeps an earlier one that a running purchase made on the same key", () => {
+	it("undoing a lockless edit keeps an earlier one that a running trade made on the same key", () => {
 		withScene({}, (scene) => {
 			const guild = scene.guild();
-			scene.lobby.server.task.spawn(() => scene.buy(() => guild.increment("coins", 1)));
+			scene.lobby.server.task.spawn(() =>
+				COMMITS.trade(scene, (data) => [data.xp++, guild.increment("coins", 1), true][2]),
+			);
 			inFailingEdit(scene, () => guild.increment("coins", 2));
 			guild.save().unwrap();
 			same(scene.lobby.coins("Guild"), 51, "the record");
@@ -195,17 +205,17 @@ export = () => {
 		});
 	});
 
-	it("without strict, a failed edit that only calls other profiles keeps those edits and sends, and warns with partial_edit", () => {
+	it("a failed edit that only calls other profiles undoes those edits and sends", () => {
 		withScene({}, (scene) => {
 			const { ann, bob, gift, lobby } = scene;
-			pcall(() => ann.edit(fail));
-			scene.expectWarnings();
-			for (const _ of $range(1, 2)) pcall(() => ann.edit(() => [bob.increment("coins", 1), fail()]));
-			pcall(() => ann.edit(() => [lobby.server.task.spawn(() => gift.send(9, 5)), fail()]));
+			let thrown: unknown;
+			const send = () => (thrown = pcall(() => gift.send(9, 5))[1]);
+			thrownBy(() => ann.edit(() => [bob.increment("coins", 1), fail()]), "no luck");
+			thrownBy(() => ann.edit(() => [lobby.server.task.spawn(send), fail()]), "no luck");
 			scene.wait();
-			scene.expectCoins("50, 52, 55");
-			scene.expectWarnings("partial_edit", "partial_edit");
-			expectText(lobby.server.warnings[0], "rollback.spec:");
+			expectText(tostring(thrown), "was rolled back");
+			scene.expectCoins("50, 50, 50");
+			scene.expectWarnings();
 		});
 	});
 
@@ -276,7 +286,7 @@ export = () => {
 		});
 	});
 
-	it("a ctx.edit that throws after editing another profile warns with partial_edit only if the transaction commits", () => {
+	it("a ctx.edit that throws after editing another profile undoes that edit, even if the transaction commits", () => {
 		withScene({}, (scene) => {
 			const { ann, bob } = scene;
 			const change = () => [bob.increment("coins", 1), fail()];
@@ -284,8 +294,8 @@ export = () => {
 			scene.wait();
 			scene.expectWarnings();
 			transaction([ann], (ctx) => !pcall(() => ctx.edit(ann, change))[0]).unwrap();
-			scene.expectCoins("50, 51, 50");
-			scene.expectWarnings("partial_edit");
+			scene.expectCoins("50, 50, 50");
+			scene.expectWarnings();
 		});
 	});
 

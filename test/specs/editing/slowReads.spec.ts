@@ -18,7 +18,7 @@ function warningsOf(way: Ways[string], reads: number, seconds: number, rounds = 
 			return now;
 		};
 		const platform = { ...server.platform, shared: new Map<unknown, object>(), clock };
-		const driver = { defaults, platform, allOrNothing: true };
+		const driver = { defaults, platform };
 		const scene = new Scene(new Game<Data>(world, { on: server, driver }));
 		const sellAll = (data: Data): void => {
 			for (const _ of $range(1, reads)) {

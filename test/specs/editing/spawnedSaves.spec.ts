@@ -1,5 +1,5 @@
 import { editing, Result, trade, transaction } from "../../../src";
-import { failureOf, same, thrownBy } from "../assertions";
+import { failureOf, holds, same, thrownBy } from "../assertions";
 import { COMMITS, Data, forEachWay, Scene, Ways, withScene } from "./scene";
 
 const WAYS: Ways = { ...COMMITS, "a product": (scene, change) => scene.buy(change) };
@@ -35,16 +35,18 @@ function helperFor({ lobby }: Scene, [profile, key]: [Savable, string]): [() => 
 
 export = () => {
 	for (const [name, targetOf] of pairs(TARGETS)) {
+		// A product cannot edit a lockless profile.
+		const ways = holds(name, "lockless") ? COMMITS : WAYS;
 		describe(`rule E25: a save of ${name} that a commit's function spawns`, () => {
 			it("returns once the change is stored", () =>
-				forEachWay(WAYS, {}, (scene, run) => {
+				forEachWay(ways, {}, (scene, run) => {
 					const [award, awaitOutcome] = helperFor(scene, targetOf(scene));
 					run(() => award());
 					same(awaitOutcome(), "55 stored", "the outcome");
 				}));
 
 			it("returns aborted if the function throws", () =>
-				forEachWay(WAYS, {}, (scene, run) => {
+				forEachWay(ways, {}, (scene, run) => {
 					const [award, awaitOutcome] = helperFor(scene, targetOf(scene));
 					pcall(run, () => {
 						award();

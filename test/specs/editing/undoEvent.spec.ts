@@ -16,22 +16,20 @@ function overpay({ ann, bob }: Scene): void {
 
 export = () => {
 	it("rule E26: edits that an onChanged listener makes in response to a rollback are undone, including lockless ones", () => {
-		for (const strict of [false, true]) {
-			forEachWay({ ...EDITS, ...COMMITS, ...DELIVERIES }, { strict }, (scene, run) => {
-				const { ann, bob, lobby } = scene;
-				const guild = scene.guild();
-				let rewards = 0;
-				for (const each of [bob, guild])
-					onSpent(each, (coins) => [rewards++, bob.increment("xp", coins), guild.increment("xp", coins)]);
-				pcall(run, () => [pay(ann, bob, 10), guild.increment("coins", 10), error("no luck")]);
-				same(rewards > 0, true, "the undo event");
-				for (const each of [bob, guild]) {
-					each.edit((data) => data.coins++).unwrap();
-					each.save().unwrap();
-					same((lobby.record(each.key)!.Data as Data).xp, 0, "the stored reward");
-				}
-			});
-		}
+		forEachWay({ ...EDITS, ...COMMITS, ...DELIVERIES }, {}, (scene, run) => {
+			const { ann, bob, lobby } = scene;
+			const guild = scene.guild();
+			let rewards = 0;
+			for (const each of [bob, guild])
+				onSpent(each, (coins) => [rewards++, bob.increment("xp", coins), guild.increment("xp", coins)]);
+			pcall(run, () => [pay(ann, bob, 10), guild.increment("coins", 10), error("no luck")]);
+			same(rewards > 0, true, "the undo event");
+			for (const each of [bob, guild]) {
+				each.edit((data) => data.coins++).unwrap();
+				each.save().unwrap();
+				same((lobby.record(each.key)!.Data as Data).xp, 0, "the stored reward");
+			}
+		});
 	});
 
 	it("a listener's edit during a rollback is visible to it, fires no onChanged, and hides no other rollback event", () => {
@@ -57,7 +55,8 @@ export = () => {
 	it("a listener's edit of an enclosing draft in response to a rollback is undone", () => {
 		withScene({}, (scene) => {
 			onSpent(scene.bob, (coins) => scene.cat.increment("coins", coins));
-			scene.cat.edit((data) => [overpay(scene), data.coins++]);
+			const payAndThrow = () => [pay(scene.ann, scene.bob, 10), error("no luck")];
+			scene.cat.edit((data) => [pcall(() => scene.ann.edit(payAndThrow)), data.coins++]).unwrap();
 			scene.expectCoins("50, 50, 51");
 		});
 	});
@@ -82,7 +81,11 @@ export = () => {
 			trade<Data>(
 				ann,
 				bob,
-				editing((a, b) => [a.coins++, b.coins--]),
+				editing((a, b) => {
+					a.coins += 1;
+					b.coins -= 1;
+					return true;
+				}),
 			).unwrap();
 			transaction([ann, guild], (ctx) => {
 				ctx.edit(ann, (data) => (data.coins += 2));

@@ -16,7 +16,7 @@ const ADD_EGG: Array<(profile: Profile<Data>) => unknown> = [
 export = () => {
 	describe("profile.update inside an edit of the same profile", () => {
 		it("receives the draft's contents, and references to unchanged tables of the draft stay valid", () => {
-			forEachWay({ ...EDITS, ...COMMITS, ...PRODUCT }, { starter, strict: true }, (scene, run) => {
+			forEachWay({ ...EDITS, ...COMMITS, ...PRODUCT }, { starter }, (scene, run) => {
 				run((data) => {
 					const { pets } = data;
 					data.coins += 1;
@@ -32,7 +32,7 @@ export = () => {
 		});
 
 		it("keeps references to a table that it moves valid, and copies a table that it inserts twice", () => {
-			withScene({ starter, strict: true }, ({ ann }) => {
+			withScene({ starter }, ({ ann }) => {
 				ann.edit((data) => {
 					const [cat, dragon] = data.pets;
 					ann.update((own) => ({ ...own, pets: [own.pets[1], own.pets[1], own.pets[0]] })).unwrap();
@@ -65,7 +65,7 @@ export = () => {
 				bytes: buffer.create(1),
 				list: [],
 			};
-			playWith<typeof initial>({ driver: { defaults: initial, strict: true } }, (lobby) => {
+			playWith<typeof initial>({ driver: { defaults: initial } }, (lobby) => {
 				const { profile } = lobby.join();
 				const edit = (data: typeof initial) => {
 					data.extra = 1;
@@ -80,17 +80,23 @@ export = () => {
 			});
 		});
 
-		it("changes nothing if it fails", () => {
+		it("changes nothing if it fails, and fails the edit if it is rejected", () => {
 			withScene({}, (scene) => {
 				const { ann, bob } = scene;
 				const cycle = new Array<object>();
 				cycle.push(cycle);
 				const update = (result: () => unknown) =>
 					ann.update((_) => (bob.increment("coins", 1).success && result()) as Data);
+				for (const result of [() => {}, () => false, () => ({ coins: 0 / 0 }), () => ({ cycle })]) {
+					const edited = ann.edit((data) => {
+						data.coins += 1;
+						same(failureOf(update(result)).type, "invalid_data", "the error");
+						scene.expectCoins("51, 50, 50");
+					});
+					same(failureOf(edited).type, "invalid_data", "the edit's error");
+				}
 				ann.edit((data) => {
 					data.coins += 1;
-					for (const result of [() => {}, () => false, () => ({ coins: 0 / 0 }), () => ({ cycle })])
-						same(failureOf(update(result)).type, "invalid_data", "the error");
 					thrownBy(() => update(() => scene.wait()), "profile.update yielded");
 					ann.increment("coins", 1).unwrap();
 				}).unwrap();
@@ -122,36 +128,49 @@ export = () => {
 		});
 	});
 
-	describe("the lost_write warning", () => {
-		it("is given for a write to a draft's table that a nested set, update or edit has replaced", () => {
+	describe("the error for a lost write", () => {
+		it("is thrown for a write to a draft's table that a nested set, update or edit has replaced", () => {
 			for (const addEgg of ADD_EGG) {
-				forEachWay({ ...EDITS, ...COMMITS, ...PRODUCT }, { starter }, (scene, run) => {
-					run(({ pets }) => [addEgg(scene.ann), pets.pop()]);
-					scene.expectWarnings("lost_write");
-					expectText(scene.lobby.server.warnings[0], '"Player_7"');
+				forEachWay({ ...EDITS, ...COMMITS }, { starter }, (scene, run) => {
+					thrownBy(() => run(({ pets }) => [addEgg(scene.ann), pets.pop()]), "had replaced", '"Player_7"');
+					same(petsOf(scene.ann), "cat, dragon", "the pets");
+				});
+				withScene({ starter }, (scene) => {
+					same(
+						scene.buy(({ pets }) => [addEgg(scene.ann), pets.pop()]),
+						false,
+						"the grant",
+					);
+					expectText(scene.lobby.server.warnings[0], "had replaced", '"Player_7"');
+					same(petsOf(scene.ann), "cat, dragon", "the pets");
 				});
 			}
 		});
 
-		it("is given if an update that ignores its argument reverts a nested increment, but not its own change", () => {
+		it("is thrown if an update that ignores its argument reverts a nested increment, but not its own change", () => {
 			withScene({}, (scene) => {
 				const store = (coins: number) => scene.ann.update(() => ({ ...defaults, coins }));
-				scene.ann.edit(() => [store(60), store(50)]);
+				scene.ann.edit(() => [store(60), store(50)]).unwrap();
+				thrownBy(
+					() => scene.ann.edit(() => [scene.ann.increment("coins", -10), store(50)]),
+					"restored the old data.coins",
+				);
 				scene.expectWarnings();
-				scene.ann.edit(() => [scene.ann.increment("coins", -10), store(50)]);
-				scene.expectWarnings("lost_write");
 			});
 		});
 
-		it("is given for a write to a table nested inside a replaced one", () => {
+		it("is thrown for a write to a table nested inside a replaced one", () => {
 			withScene({ starter }, (scene) => {
-				scene.ann.edit(({ pets }) => [ADD_EGG[0](scene.ann), (pets[0].name = "lion")]);
-				scene.expectWarnings("lost_write");
+				thrownBy(
+					() => scene.ann.edit(({ pets }) => [ADD_EGG[0](scene.ann), (pets[0].name = "lion")]),
+					"had replaced",
+				);
+				same(petsOf(scene.ann), "cat, dragon", "the pets");
 			});
 		});
 
-		it("is not given if the replaced table is only read, stored again, removed, or restored by a rollback", () => {
-			withScene({ starter, strict: true }, (scene) => {
+		it("is not thrown if the replaced table is only read, stored again, removed, or restored by a rollback", () => {
+			withScene({ starter }, (scene) => {
 				const { ann, bob, cat } = scene;
 				ann.edit(({ pets }) => [ann.set("pets", pets), pets.push({ name: "egg" }), ann.set("pets", pets)]);
 				ann.edit(({ pets: [pet] }) => [ann.edit((own) => own.pets.shift()), (pet.name = "sold")]);
@@ -175,7 +194,7 @@ export = () => {
 
 	describe("an update whose function ignores its argument", () => {
 		it("warns once with update_overwrote if it repeatedly overwrites the result of a commit or message", () => {
-			forEachWay({ ...COMMITS, ...DELIVERIES, ...PRODUCT }, { strict: true }, (scene, run) => {
+			forEachWay({ ...COMMITS, ...DELIVERIES, ...PRODUCT }, {}, (scene, run) => {
 				for (const coins of $range(51, 53)) {
 					run((data) => (data.coins += 500));
 					scene.ann.update(() => ({ ...defaults, coins })).unwrap();

@@ -1,14 +1,12 @@
 import { BatonError, DataDriver, editing, escrow, Profile, Result, trade, transaction } from "../../../src";
-import { DriverOptions } from "../../../src/driver/options";
 import { expectText, failureOf, must, same, thrownBy } from "../assertions";
-import { Change, COMMITS, Data, defaults, DELIVERIES, forEachWay, petsOf, Scene, withScene } from "./scene";
+import { Change, Data, defaults, DELIVERIES, forEachWay, petsOf, Scene, withScene } from "./scene";
 
-const OPTION = { allOrNothing: true };
 const NAN = 0 / 0;
 const LARGE_PETS = [{ name: "x".rep(2000) }];
 
-function plotsOf({ lobby }: Scene, options: Partial<DriverOptions<Data>>): DataDriver<Data> {
-	return new DataDriver({ name: "Plots", defaults, platform: lobby.server.platform, ...options });
+function plotsOf({ lobby }: Scene): DataDriver<Data> {
+	return new DataDriver({ name: "Plots", defaults, platform: lobby.server.platform });
 }
 
 /** Ways to run a function on Ann's draft, with the type of their error if that is not the rejected edit's own. */
@@ -28,8 +26,8 @@ const HELPERS: Record<string, (scene: Scene) => () => Result<unknown>> = {
 	"cut UTF-8": (scene) => () => scene.ann.edit((data) => data.pets.push({ name: "é".sub(1, 1) })),
 	"a debt that check rejects": (scene) => () => scene.bob.increment("coins", -500),
 	"a profile at maxBytes": (scene) => () => scene.bob.set("pets", LARGE_PETS),
-	"a released profile of a driver without the option": (scene) => {
-		const plot = plotsOf(scene, {}).load("Plot").unwrap();
+	"a released profile of another driver": (scene) => {
+		const plot = plotsOf(scene).load("Plot").unwrap();
 		plot.release().unwrap();
 		return () => plot.increment("coins", 1);
 	},
@@ -41,9 +39,9 @@ const HELPERS: Record<string, (scene: Scene) => () => Result<unknown>> = {
 
 export = () => {
 	for (const [way, [call, wrapper]] of pairs(CALLS))
-		it(`rule E28: with allOrNothing, ${way} changes nothing if a nested edit is rejected, and returns that cause`, () => {
+		it(`rule E28: ${way} changes nothing if a nested edit is rejected, and returns that cause`, () => {
 			for (const [name, prepare] of pairs(HELPERS))
-				withScene({ ...OPTION, maxBytes: 1000 }, (scene) => {
+				withScene({ maxBytes: 1000 }, (scene) => {
 					const helper = prepare(scene);
 					for (const returned of [{}, { value: false }]) {
 						let cause!: BatonError;
@@ -60,13 +58,13 @@ export = () => {
 						same(petsOf(scene.ann), "", `the pets after ${name}`);
 						scene.expectCoins("50, 50, 50");
 					}
-					same(scene.lobby.warned("fails too, because of allOrNothing"), 1, `the warnings for ${name}`);
+					same(scene.lobby.warned("the function around it fails too"), 1, `the warnings for ${name}`);
 					must(call(scene, (data) => (data.xp = 1)).success, "the next call has failed");
 				});
 		});
 
-	it("with allOrNothing, a rejected nested edit also fails an update, a lockless edit and an escrow's decide", () =>
-		withScene(OPTION, (scene) => {
+	it("a rejected nested edit also fails an update, a lockless edit and an escrow's decide", () =>
+		withScene({}, (scene) => {
 			const { ann, bob, lobby } = scene;
 			const guild = scene.guild();
 			const change = (data: Data): Data => {
@@ -79,7 +77,7 @@ export = () => {
 			const sale = escrow(lobby.driver, lobby.driver, "sale", {
 				take: (data) => (data.coins -= 1),
 				decide: (data) => change(data).coins,
-				give: () => true,
+				give: () => {},
 				refund: (data) => (data.coins += 1),
 			});
 			expectText(failureOf(sale.run(ann, "Guild", undefined)).message, bob.key);
@@ -87,8 +85,8 @@ export = () => {
 			scene.expectCoins("50, 50, 50");
 		}));
 
-	it("with allOrNothing, a purchase is not granted if its nested edit is rejected, but may exceed maxBytes", () =>
-		withScene({ ...OPTION, maxBytes: 1000 }, (scene) => {
+	it("a purchase is not granted if its nested edit is rejected, but may exceed maxBytes", () =>
+		withScene({ maxBytes: 1000 }, (scene) => {
 			must(!scene.buy(() => scene.ann.increment("Coins" as "coins", 100)), "the product was granted");
 			scene.expectWarnings("edit_rejected", "purchase_deferred");
 			same(scene.lobby.warned("Coins"), 2, "the warnings that name the field");
@@ -99,38 +97,25 @@ export = () => {
 			same(scene.bob.data.pets.size(), 1, "the pets");
 		}));
 
-	it("without allOrNothing, a commit succeeds despite a rejected nested edit, and the warning suggests the option", () => {
-		for (const strict of [true, false])
-			forEachWay(COMMITS, { strict }, (scene, run) => {
-				run((data) => {
-					scene.ann.increment("xp", NAN);
-					data.coins += 1;
-				});
-				scene.bob.increment("coins", NAN);
-				scene.expectCoins("51, 50, 50");
-				same(scene.lobby.warned("set the driver option allOrNothing"), 1, "the warnings");
-			});
-	});
-
-	it("allOrNothing applies if the outer edit's driver has it, or the driver of any profile passed to a commit", () =>
+	it("a rejected nested edit fails the edit or commit around it, whichever drivers the profiles belong to", () =>
 		withScene({}, (scene) => {
 			const { ann, bob } = scene;
-			const plot = plotsOf(scene, OPTION).load("Plot").unwrap();
+			const plot = plotsOf(scene).load("Plot").unwrap();
 			const withRejected = (other: Profile<Data>) => (data: Data) => {
 				data.coins += 1;
 				plot.increment("xp", 1);
 				other.increment("coins", NAN);
 			};
-			ann.edit(withRejected(plot)).unwrap();
-			transaction([ann], (ctx) => ctx.edit(ann, withRejected(plot))).unwrap();
+			failureOf(ann.edit(withRejected(plot)));
+			failureOf(transaction([ann], (ctx) => ctx.edit(ann, withRejected(plot))));
 			failureOf(transaction([ann, plot], (ctx) => ctx.edit(plot, withRejected(bob))));
 			failureOf(plot.edit(() => ann.edit(withRejected(bob))));
-			scene.expectCoins("52, 50, 50");
-			same(`${plot.data.coins} ${plot.data.xp}`, "50 2", "the plot");
+			scene.expectCoins("50, 50, 50");
+			same(`${plot.data.coins} ${plot.data.xp}`, "50 0", "the plot");
 		}));
 
-	it("with allOrNothing, a rejection inside an onChanged listener fails the listener's edit, not the one that fired it", () =>
-		withScene({ ...OPTION, maxBytes: 1000 }, (scene) => {
+	it("a rejection inside an onChanged listener fails the listener's edit, not the one that fired it", () =>
+		withScene({ maxBytes: 1000 }, (scene) => {
 			const { ann, bob, cat } = scene;
 			const guild = scene.guild();
 			guild.onChanged.connect(() =>
@@ -150,8 +135,8 @@ export = () => {
 			same(`${ann.data.coins} ${guild.data!.coins} ${ann.data.xp}`, "48 52 0", "the coins and the xp");
 		}));
 
-	it("with allOrNothing, a rejected nested edit does not fail a message or an escrow's give", () =>
-		forEachWay(DELIVERIES, OPTION, (scene, run) => {
+	it("a rejected nested edit fails a message or an escrow's give, and the warning says so", () =>
+		forEachWay(DELIVERIES, {}, (scene, run) => {
 			run((data) => {
 				data.coins += 1;
 				scene.bob.edit((other) => {
@@ -159,15 +144,29 @@ export = () => {
 					scene.cat.increment("coins", NAN);
 				});
 			});
-			scene.expectCoins("51, 51, 50");
-			same(scene.lobby.warned("function around it"), 0, "the warnings that name the option");
+			scene.expectCoins("50, 50, 50");
+			same(scene.lobby.warned("function around it"), 1, "the warnings of the edit");
+			same(scene.lobby.warned("the next load"), 1, "the warnings of the delivery");
 		}));
 
-	it("with allOrNothing, a transfer in onReleasing is atomic whichever profile is released first", () => {
+	it("a rejected edit inside fill does not fail the load", () => {
+		let onFill: (() => unknown) | undefined;
+		const fill = (data: Data): void => {
+			data.xp = 1;
+			onFill?.();
+		};
+		withScene({ fill }, (scene) => {
+			onFill = () => scene.bob.increment("coins", NAN);
+			same(scene.lobby.driver.load("Late").unwrap().data.xp, 1, "the filled field");
+			scene.expectWarnings("edit_rejected");
+		});
+	});
+
+	it("a transfer in onReleasing is atomic whichever profile is released first", () => {
 		for (const isPlotFirst of [true, false])
-			withScene(OPTION, (scene) => {
+			withScene({}, (scene) => {
 				const { ann, lobby } = scene;
-				const plots = plotsOf(scene, OPTION);
+				const plots = plotsOf(scene);
 				const plot = plots.load("Plot").unwrap();
 				ann.onReleasing(() =>
 					ann.edit((data) => {
@@ -181,11 +180,20 @@ export = () => {
 			});
 	});
 
-	it("allOrNothing implies strict, and the constructor throws if it is combined with strict: false", () =>
-		withScene(OPTION, (scene) => {
-			thrownBy(() => scene.ann.edit((data) => --data.coins < 0), "which allOrNothing rejects");
-			thrownBy(() => plotsOf(scene, { ...OPTION, strict: false }), 'remove "strict"');
-		}));
+	it("the options allOrNothing and strict are accepted with either value, and select nothing", () => {
+		const values = [{}, { value: true }, { value: false }];
+		for (const { value: allOrNothing } of values)
+			for (const { value: strict } of values)
+				withScene({ allOrNothing, strict }, (scene) => {
+					const { ann, bob } = scene;
+					thrownBy(() => ann.edit((data) => --data.coins < 0), "returned false");
+					failureOf(ann.edit((data) => [data.coins++, bob.increment("coins", NAN)]));
+					thrownBy(() => ann.edit(() => [bob.increment("coins", 1), error("no luck")]), "no luck");
+					ann.edit((data) => [data.xp++, same(ann.data.xp, 1, "the draft's xp")]).unwrap();
+					scene.expectCoins("50, 50, 50");
+					scene.expectWarnings("edit_rejected");
+				});
+	});
 
 	describe("a lockless edit that changes another profile", () => {
 		const withdrawal = (to: Profile<Data>) => (data: Data) => {
@@ -193,40 +201,44 @@ export = () => {
 			to.increment("coins", 10);
 		};
 
-		it("warns with edit_repeated once a flush reruns it and changes that profile again", () => {
-			for (const strict of [true, false])
-				withScene({ strict }, (scene) => {
-					const guild = scene.guild();
-					guild.edit(withdrawal(scene.ann)).unwrap();
-					scene.expectWarnings();
-					guild.save().unwrap();
-					scene.expectWarnings("edit_repeated");
-					same(scene.lobby.warned("in a transaction"), 1, "the warnings with the fix");
-				});
-		});
+		it("throws with the fix if the key is fetched, and changes nothing", () =>
+			withScene({}, (scene) => {
+				const guild = scene.guild();
+				thrownBy(() => guild.edit(withdrawal(scene.ann)), "changes another profile", "in a transaction");
+				same(guild.fetch().unwrap().coins, 50, "the guild's coins");
+				scene.expectCoins("50, 50, 50");
+				scene.expectWarnings();
+			}));
 
-		it("also warns if it pays another lockless key, or spawns a send", () => {
+		it("also throws if it pays another lockless key, or spawns a send", () => {
 			for (const way of ["fetched", "unread", "send"])
 				withScene({}, (scene) => {
 					const [guild, other] = [scene.guild(), scene.lobby.driver.lockless("Other").unwrap()];
 					if (way === "fetched") other.fetch().unwrap();
-					guild.edit(() => {
-						if (way === "send") scene.lobby.server.task.spawn(() => scene.gift.send(scene.bob.key, 10));
+					const change = (): void => {
+						if (way === "send")
+							scene.lobby.server.task.spawn(() => pcall(() => scene.gift.send(scene.bob.key, 10)));
 						else other.increment("coins", 10);
-					});
-					guild.save().unwrap();
-					scene.expectWarnings("edit_repeated");
+					};
+					thrownBy(() => guild.edit(change), "changes another profile");
+					scene.wait();
+					same(other.fetch().unwrap().coins, 50, "the other key's coins");
+					scene.expectCoins("50, 50, 50");
 				});
 		});
 
-		it("does not warn of idempotent changes", () =>
+		it("may assign values that are already there, and send a message with an id", () =>
 			withScene({}, (scene) => {
 				const [guild, other] = [scene.guild(), scene.lobby.driver.lockless("Other").unwrap()];
-				guild.edit(() => {
-					other.set("xp", 7);
-					scene.ann.update((data) => ({ ...data, xp: 7 }));
-					scene.lobby.server.task.spawn(() => scene.gift.send(scene.bob.key, 10, { id: "prize" }));
-				});
+				other.set("xp", 7).unwrap();
+				scene.ann.set("xp", 7).unwrap();
+				guild
+					.edit(() => {
+						other.set("xp", 7);
+						scene.ann.update((data) => ({ ...data, xp: 7 }));
+						scene.lobby.server.task.spawn(() => scene.gift.send(scene.bob.key, 10, { id: "prize" }));
+					})
+					.unwrap();
 				for (const each of [guild, other]) each.fetch().unwrap();
 				guild.save().unwrap();
 				scene.wait();
@@ -234,31 +246,14 @@ export = () => {
 				scene.expectWarnings();
 			}));
 
-		it("does not warn if no rerun changes that profile a second time", () =>
+		it("is dropped with update_dropped if the key is not fetched, and changes nothing", () =>
 			withScene({}, (scene) => {
-				const guild = scene.lobby.driver.lockless("Guild").unwrap();
-				const count = (data: object) => ({ ...(data as Data), xp: scene.bob.increment("xp", 1).unwrap().xp });
-				guild.update(count);
-				guild.update(count);
-				guild.save().unwrap();
-				guild.fetch().unwrap();
-				guild.edit((data) => scene.ann.set("xp", ++data.xp));
-				guild.save().unwrap();
-				same(scene.ann.data.xp, 3, "the serial number");
-				scene.expectWarnings();
-			}));
-
-		it("throws with allOrNothing if the key is fetched, and otherwise warns", () =>
-			withScene(OPTION, (scene) => {
-				const guild = scene.guild();
-				thrownBy(() => guild.edit(withdrawal(scene.ann)), "[edit_repeated]");
-				same(guild.fetch().unwrap().coins, 50, "the guild's coins");
-				scene.expectCoins("50, 50, 50");
 				const unread = scene.lobby.driver.lockless("Unread").unwrap();
 				unread.edit(withdrawal(scene.ann)).unwrap();
-				unread.fetch().unwrap();
-				unread.save().unwrap();
-				scene.expectWarnings("edit_repeated");
+				same(unread.fetch().unwrap().coins, 50, "the key's coins");
+				expectText(failureOf(unread.save()).message, "changes another profile");
+				scene.expectCoins("50, 50, 50");
+				scene.expectWarnings("update_dropped");
 			}));
 	});
 };
