@@ -40,6 +40,7 @@ function driverGame.open(scene, hook)
 		take = hooked("take", stamp),
 		decide = hooked("decide", stamp),
 		give = hooked("give", stamp),
+		refund = hooked("refund", stamp),
 	})
 	local products = { [1] = Baton.editing(hooked("a product", stamp)) }
 	local grant = Baton.receipts(driver, products, { onGranted = hooked("onGranted") })

@@ -9,6 +9,7 @@ export = () => {
 			const withdrawal = lobby.run(() =>
 				escrow(lobby.driver, banks, "withdrawal", {
 					take: () => true,
+					give: () => {},
 					decide: (bank) => {
 						if (bank.coins < 5) return false;
 						bank.coins -= 5;

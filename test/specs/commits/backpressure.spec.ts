@@ -458,6 +458,7 @@ export = () => {
 					transaction([square.profiles[index]], () => {
 						frames.add(world.now());
 						clock.charge(0.2);
+						return true;
 					}),
 				);
 			}

@@ -197,19 +197,21 @@ export = () => {
 					);
 				}));
 
-			it(`is kept only if the commit succeeds, when that profile is lockless: ${kind}`, () =>
-				playPets((shop) => {
-					const [commit, guild] = [commitOf(shop, kind), shop.guild()];
-					shop.run(() => guild.fetch());
-					shop.run(() => commit(() => guild.increment("coins", 1) && false));
-					same(guild.data!.coins, 0, "after the undo");
-					const started = shop.start(() => commit(() => guild.increment("coins", 10)));
-					same(guild.data!.coins, 10, "at once");
-					shop.run(() => guild.edit((data) => (data.coins *= 2)));
-					shop.run(() => guild.save()).unwrap();
-					same((shop.record(GUILD)!.Data as Pets).coins, 20, "stored");
-					same(shop.answer(started), "committed", "the answer");
-				}));
+			// A product cannot edit a lockless profile.
+			if (kind !== "purchase")
+				it(`is kept only if the commit succeeds, when that profile is lockless: ${kind}`, () =>
+					playPets((shop) => {
+						const [commit, guild] = [commitOf(shop, kind), shop.guild()];
+						shop.run(() => guild.fetch());
+						shop.run(() => commit(() => guild.increment("coins", 1) && false));
+						same(guild.data!.coins, 0, "after the undo");
+						const started = shop.start(() => commit(() => guild.increment("coins", 10)));
+						same(guild.data!.coins, 10, "at once");
+						shop.run(() => guild.edit((data) => (data.coins *= 2)));
+						shop.run(() => guild.save()).unwrap();
+						same((shop.record(GUILD)!.Data as Pets).coins, 20, "stored");
+						same(shop.answer(started), "committed", "the answer");
+					}));
 		}
 
 		it("causes a warning if it is part of a purchase and a drop-in's OnSave listener overwrites it", () =>

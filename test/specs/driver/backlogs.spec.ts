@@ -66,7 +66,9 @@ const WORK: Record<string, Work> = {
 	},
 	escrows: (lobby) => {
 		const guilds = lobby.another("Guilds").driver;
-		const bank = lobby.run(() => escrow(lobby.driver, guilds, "bank", { take: () => 1, decide: () => 1 }));
+		const bank = lobby.run(() =>
+			escrow(lobby.driver, guilds, "bank", { take: () => 1, decide: () => 1, give: () => {} }),
+		);
 		const profile = lobby.load();
 		return (index) => bank.run(profile, `Guild_${index}`, 1);
 	},

@@ -331,6 +331,7 @@ export = () => {
 						driver: {
 							defaults: { coins: 0, gems: 2 },
 							migrations: [renameGold],
+							migrateImports: false,
 							importLegacy: (value) => {
 								calls += 1;
 								return { coins: (value as { old: number }).old };

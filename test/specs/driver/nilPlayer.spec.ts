@@ -19,7 +19,7 @@ export = () => {
 			const { driver, server } = lobby;
 			const gift = server.run(() => driver.message("gift", (data, _: number) => data));
 			const take = () => 1;
-			const pay = server.run(() => escrow(driver, driver, "pay", { take, decide: take }));
+			const pay = server.run(() => escrow(driver, driver, "pay", { take, decide: take, give: take }));
 			const crowns = server.run(() => stock(driver, "Crown", { count: 1, take, give: take }));
 			const { profile } = lobby.attach().join();
 			const calls: Record<string, () => Result<unknown>> = {

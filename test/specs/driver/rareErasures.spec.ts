@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("erasing a key in Studio does not warn if a tester's id follows a hyphen in it", () => {
+	it("erasing a key in Studio does not warn or fail if a tester's id follows a hyphen in it", () => {
 		for (const [key, warnings] of [
 			[`Slot-${USER}-1`, 0],
 			[`${USER}-1`, 0],
@@ -39,7 +39,7 @@ export = () => {
 			simulate({}, (world) => {
 				const studio = new Game(world, { server: { isStudio: true } }).attach();
 				for (const user of [USER, -2]) studio.join(user);
-				studio.run(() => studio.driver.erase(key)).unwrap();
+				same(studio.run(() => studio.driver.erase(key)).success, warnings === 0, `the success for ${key}`);
 				same(studio.warned("[studio_data_only]"), warnings, `the warnings for ${key}`);
 			});
 		}

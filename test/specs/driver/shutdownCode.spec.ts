@@ -445,6 +445,7 @@ export = () => {
 						b,
 						editing((first) => {
 							first.coins = 1;
+							return true;
 						}),
 					),
 				);

@@ -5,13 +5,14 @@ import {
 	escrow,
 	Migration,
 	Profile,
+	Result,
 	receipts,
 	stock,
 	trade,
 	transaction,
 } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
-import { expectText, failureOf, same, thrownBy } from "../assertions";
+import { expectText, failureOf, same, textOf, thrownBy } from "../assertions";
 import { Game, KEY, playWith, recordWith, STORE, USER } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
 
@@ -34,7 +35,8 @@ interface Scene {
 	readonly bank: DataDriver<{ coins: number }>;
 	/** Sends Ann a message with this function. */
 	readonly send: (apply: (data: Data, value: number) => Data) => void;
-	readonly buy: (product: (data: Data) => Data) => unknown;
+	/** Buys this product, and expects the grant, unless `isGranted` is false. */
+	readonly buy: (product: (data: Data) => Data, isGranted?: boolean) => unknown;
 }
 
 /** All warnings of a server on which `body` runs twice. */
@@ -49,7 +51,7 @@ function warningsOf(body: (scene: Scene, nth: number) => unknown): ReadonlyArray
 		let buyer = undefined as Game<Data> | undefined;
 		for (const nth of $range(1, 2)) {
 			const send: Scene["send"] = (apply) => driver.message(`m${nth}`, apply as never).send(USER, 5);
-			const buy: Scene["buy"] = (product) => {
+			const buy: Scene["buy"] = (product, isGranted = true) => {
 				if (buyer === undefined) {
 					buyer = new Game<Data>(lobby.world, {
 						on: lobby.server,
@@ -58,7 +60,8 @@ function warningsOf(body: (scene: Scene, nth: number) => unknown): ReadonlyArray
 					buyer.attach().join();
 				}
 				const answer = receipts<Data>(buyer.driver, { [PRODUCT]: product as never })(receiptOf(`P${nth}`));
-				same(answer, Enum.ProductPurchaseDecision.PurchaseGranted, "the answer");
+				same(answer === Enum.ProductPurchaseDecision.PurchaseGranted, isGranted, "the grant");
+				if (!isGranted) same(textOf(buyer.ready[0].profile.data), textOf(defaults()), "the buyer's data");
 			};
 			lobby.run(() => body({ lobby, driver, ann, bob, bank, send, buy }, nth));
 			lobby.world.wait(10);
@@ -72,6 +75,15 @@ function slip(title: string, parts: Array<string>, body: Parameters<typeof warni
 	const warnings = warningsOf(body);
 	same(warnings.size(), 1, `${title}: the count of [${warnings.join("\n")}]`);
 	expectText(warnings[0], HERE, ...parts);
+}
+
+/** Runs `body` twice, and asserts that it changes neither player. Returns all warnings. */
+function unchangedBy(body: Parameters<typeof warningsOf>[0]): ReadonlyArray<string> {
+	return warningsOf((scene, nth) => {
+		body(scene, nth);
+		for (const { key, data } of [scene.ann, scene.bob])
+			same(textOf(data), textOf(defaults()), `the data of ${key}`);
+	});
 }
 
 const withoutPets = (data: object) => ({ ...data, pets: undefined }) as unknown as Data;
@@ -98,21 +110,35 @@ function migrated(stored: object, migrations: Array<Migration>): ReadonlyArray<s
 export = () => {
 	const check = (title: string, parts: Array<string>, body: Parameters<typeof warningsOf>[0]) =>
 		it(title, () => slip(title, parts, body));
+	/** Declares a spec of a call that returns an error with these `parts`. */
+	const rejects = (title: string, parts: Array<string>, body: (scene: Scene, nth: number) => Result<unknown>) =>
+		it(title, () => {
+			unchangedBy((scene, nth) => expectText(failureOf(body(scene, nth)).message, HERE, ...parts));
+		});
+	/** Declares a spec of a call that throws an error with these `parts`. */
+	const throws = (title: string, parts: Array<string>, body: Parameters<typeof warningsOf>[0]) =>
+		it(title, () => {
+			unchangedBy((scene, nth) => thrownBy(() => body(scene, nth), HERE, ...parts));
+		});
+	/** Declares a spec of a function that is kept for a later try, with a warning that has these `parts`. */
+	const defers = (title: string, parts: Array<string>, body: Parameters<typeof warningsOf>[0]) =>
+		it(title, () => expectText(unchangedBy(body).join(), HERE, ...parts));
 
 	describe("a product's handler that tries to decline by its return value", () => {
 		const { NotProcessedYet } = Enum.ProductPurchaseDecision;
-		check("a product's handler causes a warning if it returns a string", ["paid for nothing"], ({ buy }) =>
+		check("a product's handler causes a warning if it returns a string", ["is granted"], ({ buy }) =>
 			buy(editing<Data>(() => "inventory full")),
 		);
-		check(
-			"a product's handler causes a warning if it returns NotProcessedYet after a change",
-			["NotProcessedYet", "data.coins"],
+		defers(
+			"a product's handler that returns NotProcessedYet after a change is declined",
+			["[purchase_deferred]"],
 			({ buy }) =>
 				buy(
 					editing<Data>((data) => {
 						data.coins += 1;
 						return NotProcessedYet;
 					}),
+					false,
 				),
 		);
 
@@ -128,67 +154,67 @@ export = () => {
 		});
 	});
 
-	describe("Baton warns if a field that the defaults would restore is removed", () => {
-		const ERASED = ["erased data.pets", "Keep all fields"];
-		check("Baton warns if a default field is removed by update", ERASED, ({ ann }) => ann.update(withoutPets));
-		check(
-			"Baton warns if a default field is removed by an edit, at any depth",
-			["erased data.house.garden.trees", "starter"],
+	describe("a field that the defaults would restore", () => {
+		const REMOVED = ["removes data.pets", "Keep every field"];
+		rejects("a default field cannot be removed by update", REMOVED, ({ ann }) => ann.update(withoutPets));
+		rejects(
+			"a default field cannot be removed by an edit, at any depth",
+			["removes data.house.garden.trees", "starter"],
 			({ ann }) => ann.edit((data) => (data.house.garden = {} as never)),
 		);
-		check("Baton warns if a default field is removed by set", ["erased data.house.garden"], ({ ann }) =>
+		rejects("a default field cannot be removed by set", ["removes data.house.garden"], ({ ann }) =>
 			ann.set("house", { rooms: 2 }),
 		);
-		check("Baton warns if a default field is removed by a trade", ERASED, ({ ann, bob }) =>
+		rejects("a default field cannot be removed by a trade", REMOVED, ({ ann, bob }) =>
 			trade<Data>(ann, bob, (a, b) => [a, withoutPets(b)]),
 		);
-		check("Baton warns if a default field is removed by ctx.set", ERASED, ({ ann }) =>
+		rejects("a default field cannot be removed by ctx.set", REMOVED, ({ ann }) =>
 			transaction([ann], (ctx) => ctx.set(ann, withoutPets(ann.data))),
 		);
-		check("Baton warns if a default field is removed by driver.transaction", ERASED, ({ driver, ann }) =>
+		rejects("a default field cannot be removed by driver.transaction", REMOVED, ({ driver, ann }) =>
 			driver.transaction([ann], ([a]) => [withoutPets(a)]),
 		);
-		check("Baton warns if a default field is removed by a message", ERASED, ({ send }) => send(withoutPets));
-		check("Baton warns if a default field is removed by a product", ERASED, ({ buy }) =>
-			buy((data) => withoutPets({ ...data, coins: data.coins + 1 })),
+		defers("a default field cannot be removed by a message", REMOVED, ({ send }) => send(withoutPets));
+		defers("a default field cannot be removed by a product", REMOVED, ({ buy }) =>
+			buy((data) => withoutPets({ ...data, coins: data.coins + 1 }), false),
 		);
-		check(
-			"Baton warns if a default field is removed by a lockless edit that waits for its flush",
-			["erased data.coins"],
+		rejects(
+			"a default field cannot be removed by a lockless edit that waits for its flush",
+			["removes data.coins"],
 			({ bank }) => {
 				const key = bank.lockless("G").unwrap();
-				key.edit((data) => (data.coins = undefined!));
-				key.save();
+				const edited = key.edit((data) => (data.coins = undefined!));
+				return edited.success ? key.save() : edited;
 			},
 		);
 		for (const isFetched of [true, false]) {
-			check(
-				`Baton warns if a default field is removed by a lockless set, ${isFetched ? "after" : "before"} a fetch`,
+			rejects(
+				`a default field cannot be removed by a lockless set, ${isFetched ? "after" : "before"} a fetch`,
 				["data.house.garden"],
 				({ driver }) => {
 					const key = driver.lockless("G").unwrap();
 					if (isFetched) key.fetch();
-					key.set("house", { rooms: 2 });
-					key.save();
+					const edited = key.set("house", { rooms: 2 });
+					return edited.success ? key.save() : edited;
 				},
 			);
 		}
-		check(
-			"Baton warns if a default field is removed by an escrow",
-			ERASED,
+		defers(
+			"a default field cannot be removed by an escrow",
+			REMOVED,
 			({ driver, ann }, nth) =>
 				nth === 1 &&
 				stock(driver, "s", { count: 1, take: () => 1, give: (data) => (data.pets = undefined!) }).run(ann),
 		);
 
-		it("by a migration", () => {
+		it("may be removed below the top level by a migration, with a warning", () => {
 			const migrate = (data: unknown) => ({ ...defaults(), coins: (data as { gold: number }).gold, house: {} });
 			const heard = migrated({ gold: 70, house: { rooms: 4 } }, [{ name: "gold", migrate }]);
 			same(heard.size(), 1, heard.join("\n"));
 			expectText(heard[0], HERE, '"gold"', "erased data.house.rooms");
 		});
 
-		it("but not if a later migration adds the field again", () => {
+		it("may be removed by a migration without a warning if a later one adds it again", () => {
 			const rename = (from: string, to: string): Migration => ({
 				name: to,
 				migrate: (data) => ({ ...(data as object), [to]: rawget(data, from), [from]: undefined }),
@@ -197,95 +223,107 @@ export = () => {
 		});
 	});
 
-	describe("Baton warns about an assignment to the data field", () => {
-		const assign = (profile: object, field: string) => ((profile as Record<string, unknown>)[field] = defaults());
-		check(
-			"Baton warns of an assignment to the data field of a profile",
-			["profile.data", "not saved", "edit"],
-			({ ann }) => {
-				const own = assign(ann, "data");
-				same(ann.data, own, "what is read");
-				ann.increment("coins", 1);
-				expect(ann.data).never.to.equal(own);
-			},
+	describe("an assignment to the data field throws", () => {
+		const assign = (profile: object, field: string) =>
+			((profile as Record<string, unknown>)[field] = { ...defaults(), coins: 1 });
+		throws("an assignment to profile.data throws", ["profile.data cannot be assigned", "edit"], ({ ann }) =>
+			assign(ann, "data"),
 		);
-		check(
-			"Baton warns of an assignment to the data field spelled profile.Data",
-			["profile.Data", "not saved"],
-			({ ann }) => assign(ann, "Data"),
+		throws("an assignment to profile.Data throws", ["profile.Data cannot be assigned"], ({ ann }) =>
+			assign(ann, "Data"),
 		);
-		check("Baton warns of an assignment to the data field of a lockless profile", ["profile.data"], ({ bank }) =>
-			assign(bank.lockless("G").unwrap(), "data"),
+		throws(
+			"an assignment to the data of a lockless profile throws",
+			["profile.data cannot be assigned"],
+			({ bank }) => assign(bank.lockless("G").unwrap(), "data"),
 		);
 	});
 
-	describe("Baton warns if a function returns nothing where its intent is unclear", () => {
-		const COMMITS = ["returned nothing", "Return false"];
-		check("Baton warns of returning nothing in a trade that changes nothing", COMMITS, ({ ann, bob }) =>
-			same(trade<Data>(ann, bob, editing(nothing)).unwrap(), "committed", "the answer"),
+	describe("a function that returns nothing where its intent is unclear", () => {
+		const COMMITS = ["returned nothing", "Return false", "[edit_rejected]"];
+		check("returning nothing cancels a trade that changes nothing, with a warning", COMMITS, ({ ann, bob }) =>
+			same(trade<Data>(ann, bob, editing(nothing)).unwrap(), false, "the answer"),
 		);
-		check("Baton warns of returning nothing in a trade that changes one side", COMMITS, ({ ann, bob }) =>
-			trade<Data>(
-				ann,
-				bob,
-				editing((a) => {
-					a.coins -= 10;
-				}),
-			),
+		check("returning nothing cancels a trade that changes one side, with a warning", COMMITS, ({ ann, bob }) => {
+			const pay = (a: Data): void => {
+				a.coins -= 10;
+			};
+			same(
+				`${trade<Data>(ann, bob, editing(pay)).unwrap()} ${ann.data.coins}`,
+				"false 100",
+				"the answer and the coins",
+			);
+		});
+
+		it("cancels a transaction that changes nothing, without a warning", () => {
+			const heard = unchangedBy(({ driver, ann }) => {
+				same(transaction([ann], nothing).unwrap(), false, "the answer");
+				same(driver.transaction([ann], editing(nothing) as never).unwrap(), false, "the driver's answer");
+			});
+			same(heard.join("\n"), "", "the warnings");
+		});
+
+		check("returning nothing grants a product that changes nothing, with a warning", ["is granted"], ({ buy }) =>
+			buy(editing(nothing)),
 		);
-		check("Baton warns of returning nothing in a transaction", COMMITS, ({ ann }) => transaction([ann], nothing));
-		check("Baton warns of returning nothing in driver.transaction", COMMITS, ({ driver, ann }) =>
-			driver.transaction([ann], editing(nothing) as never),
-		);
-		check("Baton warns of returning nothing in a product", ["is granted"], ({ buy }) => buy(editing(nothing)));
-		check("Baton warns of returning nothing in a give that returns early", ['"give"'], ({ driver, ann }, nth) =>
-			stock(driver, `s${nth}`, { count: 1, take: () => 1, give: nothing }).run(ann),
-		);
+
+		it("finishes a give that changes nothing, without a warning", () => {
+			const heard = unchangedBy(({ driver, ann }, nth) => {
+				const sale = stock(driver, `s${nth}`, { count: 1, take: () => 1, give: nothing });
+				same(sale.run(ann).unwrap().status, "committed", "the status");
+			});
+			same(heard.join("\n"), "", "the warnings");
+		});
+
 		for (const step of ["take", "decide"]) {
 			const forgetful = (data: { coins: number }): undefined => {
 				data.coins += 1;
 			};
 			check(
-				`Baton warns of returning nothing in a ${step} that has changed the data`,
+				`returning nothing declines in a ${step} that has changed the data, with a warning`,
 				[`"${step}"`, "declines"],
-				({ driver, bank, ann }, nth) =>
-					escrow(driver, bank, `e${nth}`, {
+				({ driver, bank, ann }, nth) => {
+					if (nth > 1) return;
+					const made = escrow(driver, bank, "e", {
 						take: () => 1,
 						decide: () => 1,
 						refund: nothing,
 						[step]: forgetful,
-					}).run(ann, "G"),
+					});
+					for (const _ of $range(1, 2)) made.run(ann, "G");
+				},
 			);
 		}
 	});
 
-	describe("Baton warns if a commit's function changes only one profile and returns a string", () => {
-		const COMMITS = ["returned a string", "1 of 2", "Return false"];
+	describe("a commit whose function changes only one profile and returns a string throws", () => {
+		const COMMITS = ["returned a string", "Return false"];
 		const pay = (data: { coins: number }) => {
 			data.coins -= 10;
 			return "the bag is full";
 		};
-		check("Baton warns of returning a string after a one-sided change in a trade", COMMITS, ({ ann, bob }) =>
-			same(trade<Data>(ann, bob, editing(pay)).unwrap(), "committed", "the answer"),
+		throws("a string after a one-sided change throws in a trade", COMMITS, ({ ann, bob }) =>
+			trade<Data>(ann, bob, editing(pay)),
 		);
-		check("Baton warns of returning a string after a one-sided change in a transaction", COMMITS, ({ ann, bob }) =>
+		throws("a string after a one-sided change throws in a transaction", COMMITS, ({ ann, bob }) =>
 			transaction([ann, bob], (ctx) => {
 				ctx.edit(ann, pay);
 				return "the bag is full" as never;
 			}),
 		);
-		check(
-			"Baton warns of returning a string after a one-sided change in driver.transaction",
-			COMMITS,
-			({ driver, ann, bob }) =>
-				driver.transaction(
-					[ann, bob],
-					editing<Array<Data>>(([a]) => pay(a)),
-				),
+		throws("a string after a one-sided change throws in driver.transaction", COMMITS, ({ driver, ann, bob }) =>
+			driver.transaction(
+				[ann, bob],
+				editing<Array<Data>>(([a]) => pay(a)),
+			),
 		);
-		check("Baton warns of returning a string after a one-sided change in TradeAsync", COMMITS, ({ lobby }, nth) => {
-			const { store, a, b } = dropInOf(lobby, nth);
-			store.TradeAsync([a, b], () => pay(a.Data));
+
+		it("in TradeAsync", () => {
+			warningsOf(({ lobby }, nth) => {
+				const { store, a, b } = dropInOf(lobby, nth);
+				thrownBy(() => store.TradeAsync([a, b], () => pay(a.Data)), HERE, ...COMMITS);
+				same(a.Data.coins, 0, "the coins");
+			});
 		});
 	});
 
@@ -320,23 +358,26 @@ export = () => {
 		quiet("TradeAsync", (_, { store, a, b }) => store.TradeAsync([a], () => nothing((b.Data.coins += 1))));
 	});
 
-	describe("Baton warns if a function both changes its draft and returns different data", () => {
-		const IGNORED = ["changed its draft", "returned other data"];
+	describe("a function that both changes its draft and returns different data fails", () => {
+		const IGNORED = ["returned new data", "Write to the draft"];
 		const withPet = (data: Data): Data => ({ ...data, pets: [...data.pets, "Rex"] });
 		const sell = (payer: Data, getter = payer): Data => {
 			payer.coins -= 10;
 			return withPet(getter);
 		};
-		check("Baton warns of changing the draft and returning other data in an edit", IGNORED, ({ ann }) =>
+		throws("changing the draft and returning other data fails in an edit", IGNORED, ({ ann }) =>
 			ann.edit((data) => sell(data)),
 		);
-		check("Baton warns of changing the draft and returning other data in a product", IGNORED, ({ buy }) =>
-			buy(editing((data) => sell(data))),
+		defers("changing the draft and returning other data fails in a product", IGNORED, ({ buy }) =>
+			buy(
+				editing((data) => sell(data)),
+				false,
+			),
 		);
-		check("Baton warns of changing the draft and returning other data in ctx.edit", IGNORED, ({ ann }) =>
+		throws("changing the draft and returning other data fails in ctx.edit", IGNORED, ({ ann }) =>
 			transaction([ann], (ctx) => ctx.edit(ann, (data) => sell(data))),
 		);
-		check("Baton warns of changing the draft and returning other data in a trade", IGNORED, ({ ann, bob }) =>
+		throws("changing the draft and returning other data fails in a trade", ["returned a table"], ({ ann, bob }) =>
 			trade<Data>(
 				ann,
 				bob,
@@ -347,7 +388,7 @@ export = () => {
 
 	check(
 		"a product that returns its data unchanged causes a warning that shows how to write a donation",
-		["is granted", "throw", "donation", "editing(() => true)"],
+		["is granted", "Return false", "donation", "or true"],
 		({ buy }) => buy((data) => data),
 	);
 
@@ -367,10 +408,8 @@ export = () => {
 	});
 
 	describe("errors and warnings suggest a fix", () => {
-		check(
-			"the warning suggests leaving out editing() if it is passed to edit",
-			["leave out editing()"],
-			({ ann }) => ann.edit(editing<Data>((data) => (data.coins += 1))),
+		throws("the error suggests leaving out editing() if it is passed to edit", ["leave out editing()"], ({ ann }) =>
+			ann.edit(editing<Data>((data) => (data.coins += 1))),
 		);
 
 		it("table.remove for a hole in an array, and editing for a write to frozen data", () => {
@@ -422,14 +461,6 @@ export = () => {
 				editing(() => true),
 			);
 			transaction([ann, bob], (ctx) => ctx.edit(ann, (data) => (data.coins += ctx.get(bob).coins)));
-			for (const answer of [(a: Data) => a, (a: Data, b: Data) => [a, { ...b }]]) {
-				const pay = editing<Data, void, false>((a, b) => {
-					a.coins -= 1;
-					b.coins += 1;
-					return answer(a, b);
-				});
-				trade<Data>(ann, bob, pay);
-			}
 			driver.message<number>(`same${nth}`, (data) => data).send(USER, 1);
 			transaction([ann], () => true);
 			driver.transaction([ann], (all) => all);

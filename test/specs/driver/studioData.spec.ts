@@ -15,8 +15,10 @@ function warningsOf(driver: Partial<DriverOptions<Coins>>, body: (game: Game) =>
 	return warnings;
 }
 
-function eraseAndRestore(studio: Game, who: number | string = USER): void {
-	studio.run(() => studio.driver.erase(who)).unwrap();
+/** `outcome` is the error type that the erasure must return, if it must fail. */
+function eraseAndRestore(studio: Game, who: number | string = USER, outcome = "erased"): void {
+	const erased = studio.run(() => studio.driver.erase(who));
+	same(erased.success ? "erased" : erased.error.type, outcome, `the erasure of ${who}`);
 	studio.run(() => studio.driver.restoreAt(who, studio.world.cloudTime() - 60));
 }
 
@@ -26,10 +28,10 @@ export = () => {
 			["separate", 'scope "Studio"'],
 			["memory", "mock store"],
 		] as const) {
-			it(`erase and restoreAt each warn once that they left the live record alone, with studio: "${mode}"`, () => {
+			it(`erase fails, and it and restoreAt each warn once that they left the live record alone, with studio: "${mode}"`, () => {
 				const warnings = warningsOf({ studio: mode }, (studio) => {
-					eraseAndRestore(studio);
-					eraseAndRestore(studio, 8);
+					eraseAndRestore(studio, USER, "unsupported");
+					eraseAndRestore(studio, 8, "unsupported");
 					expect(studio.world.store(STORE).get(KEY)).to.be.ok();
 				});
 				same(warnings.size(), 2, "the number of warnings");
@@ -39,11 +41,12 @@ export = () => {
 		}
 
 		it("warn of a key that names no tester, but not of a tester's save slot", () => {
-			const erasing = (key: string) => (studio: Game) => {
+			const erasing = (key: string, outcome?: string) => (studio: Game) => {
 				for (const user of [USER, -1]) studio.join(user);
-				eraseAndRestore(studio, key);
+				eraseAndRestore(studio, key, outcome);
 			};
-			for (const key of ["Arena", "Player_77_slot2", "Plot_1"]) same(warningsOf({}, erasing(key)).size(), 2, key);
+			for (const key of ["Arena", "Player_77_slot2", "Plot_1"])
+				same(warningsOf({}, erasing(key, "unsupported")).size(), 2, key);
 			for (const key of ["Player_7_slot2", "Plot_-1"]) same(warningsOf({}, erasing(key)).size(), 0, key);
 		});
 

@@ -221,10 +221,11 @@ export = () => {
 					// A trade looks at the tables of every session, which the stand-ins do not have.
 					scanner.sessions = scanner.sessions.filter((session) => session instanceof ScannedSession);
 					pay(ann, bob);
-					[answer] = store.TradeAsync([ann, bob], () => [
-						ann.Data.chest[5].count--,
-						bob.Data.chest[5].count++,
-					]);
+					[answer] = store.TradeAsync([ann, bob], () => {
+						ann.Data.chest[5].count -= 1;
+						bob.Data.chest[5].count += 1;
+						return true;
+					});
 				});
 				pause(10);
 				same(answer, true, "the answer");

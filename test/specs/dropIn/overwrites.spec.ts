@@ -67,6 +67,7 @@ const OVERWRITES: Record<string, (market: Market, bob: Profile) => unknown> = {
 		lobby.server.run(() =>
 			trade(() => {
 				for (const level of $range(1, 80)) bob.Data.pets.push({ level });
+				return true;
 			}),
 		);
 	},
@@ -120,7 +121,7 @@ const PLAY: Record<string, (market: Market, bob: Profile) => unknown> = {
 	},
 	"a gift is traded back": (market, bob) => {
 		gift(market, 1);
-		market.lobby.server.run(() => market.trade(() => bob.Data.pets.pop()));
+		market.lobby.server.run(() => market.trade(() => bob.Data.pets.pop() !== undefined));
 		bob.Data = copyOf(bob.Data);
 	},
 	"a rejected trade is rolled back": (market, bob) => {
@@ -164,7 +165,7 @@ const UNSUSPECTED: Record<string, (market: Market, bob: Profile) => unknown> = {
 	},
 	"a player gives away the last of a stack, and finds another": ({ lobby, world, trade }, bob) => {
 		bob.Data.pets.push({ level: 1 });
-		lobby.server.run(() => trade(() => bob.Data.pets.pop()));
+		lobby.server.run(() => trade(() => bob.Data.pets.pop() !== undefined));
 		world.wait(120);
 		bob.Data.pets.push({ level: 1 });
 		world.wait(5);

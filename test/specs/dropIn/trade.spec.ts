@@ -20,21 +20,29 @@ export = () => {
 				same(loaded(world), AFTER, "stored");
 			}));
 
-		it("warns once if its function changes only one of two profiles and returns nothing", () =>
+		it("is cancelled, and warns once, if its function changes only one of two profiles and returns nothing", () =>
 			play(({ lobby, ann, bob, trade }) => {
 				const pay = (isWhole: boolean) => (): void => {
 					bob.Data.coins -= 10;
 					if (isWhole) ann.Data.coins += 10;
 				};
+				const { coins } = bob.Data;
 				for (const isWhole of [true, false, false]) {
 					same(
 						lobby.server.run(() => trade(pay(isWhole))),
-						"true nil",
+						isWhole ? "true nil" : "false cancelled",
 						"the answer",
 					);
 					same(lobby.server.warnings.size(), isWhole ? 0 : 1, "warnings");
+					same(bob.Data.coins, coins - 10, "Bob's coins");
 				}
-				expectText(lobby.server.warnings[0], "trade.spec:", "changing 1 of 2 profiles", "Return false");
+				expectText(
+					lobby.server.warnings[0],
+					"trade.spec:",
+					"changed two profiles",
+					"Return false",
+					"[edit_rejected]",
+				);
 			}));
 
 		for (const how of ["throws", "returns false", "yields", "makes the data too large [long]"]) {

@@ -251,7 +251,7 @@ export = () => {
 			play(({ lobby, world, ann, bob }) => {
 				const { store, server } = lobby;
 				server.task.spawn(() =>
-					store.TradeAsync([ann, bob], () => [1, 2].map((level) => store.MessageAsync("b", { level }))),
+					store.TradeAsync([ann, bob], () => [1, 2].every((level) => store.MessageAsync("b", { level }))),
 				);
 				server.run(() => bob.EndSession());
 				world.wait(15);

@@ -129,7 +129,11 @@ export = () => {
 		play(
 			(shop) => {
 				const { Mock } = shop.players as StoreOfProfiles<Wallet>;
-				const gift = escrow(Mock, shop.counters, "mock", { take: () => true, decide: (bank) => ++bank.coins });
+				const gift = escrow(Mock, shop.counters, "mock", {
+					take: () => true,
+					decide: (bank) => ++bank.coins,
+					give: () => {},
+				});
 				const result = shop.server.run(() => gift.run(Mock.StartSessionAsync("Player_9"), BANK, undefined));
 				same(`${statusOf(result)} ${shop.counter().coins}`, "unsupported 0", "status and bank");
 			},

@@ -22,7 +22,7 @@ export = () => {
 
 			check("a take that pays without a refund throws, and takes nothing", (shop, world) => {
 				const { players, counters, server, ann } = shop;
-				const sale = escrow(players, counters, "sale", { take: pay, decide: () => false });
+				const sale = escrow(players, counters, "sale", { take: pay, decide: () => false, give: () => {} });
 				const drop = stock(players, "drop", {
 					take: (data) => data.items.push("ticket"),
 					give: () => {},
@@ -46,12 +46,36 @@ export = () => {
 				same(shop.ann.data().coins, START_COINS - PAID, "coins");
 			});
 
-			for (const step of ["take", "decide"] as const) {
-				check(`a ${step} that returns new data is warned of`, (shop) => {
-					statusOf(shop, { [step]: richer });
-					same(shop.warned("returned new data"), 1, "warnings");
+			check(
+				"an escrow without give and refund, or a stock without give, cannot be defined",
+				({ players, counters }) => {
+					thrownBy(
+						() => escrow(players, counters, "sale", { take: () => true, decide: () => true }),
+						'needs "give" or "refund"',
+					);
+					thrownBy(() => stock(players, "drop", { take: pay, refund: payBack, count: 1 } as never), "give");
+				},
+			);
+
+			check("a take that returns new data throws, and takes nothing", (shop, world) => {
+				const made = escrow(shop.players, shop.counters, "slip", {
+					take: richer,
+					decide: () => true,
+					refund: payBack,
 				});
-			}
+				shop.server.run(() => thrownBy(() => made.run(shop.ann.profile, BANK), "returned new data"));
+				same(`${shop.ann.data().coins} ${openCount(world)}`, `${START_COINS} 0`, "coins and open requests");
+			});
+
+			check("a decide that returns new data is warned of, and the player is refunded", (shop) => {
+				statusOf(shop, { decide: richer });
+				same(shop.warned("returned new data"), 1, "warnings");
+				same(
+					`${shop.ann.data().coins} ${shop.counter().coins}`,
+					`${START_COINS} 0`,
+					"the player's and the bank's coins",
+				);
+			});
 
 			for (const step of ["give", "refund"] as const) {
 				check(`a ${step} that returns new data leaves its request open`, (shop, world) => {
@@ -65,14 +89,21 @@ export = () => {
 				});
 			}
 
-			check("steps that change their data may return whatever they like", (shop, world) => {
+			check("after a write, take and decide may return a table with the fields of their data", (shop, world) => {
 				const both = (data: { coins: number }) => {
 					data.coins += 1;
 					return richer(data);
 				};
-				same(statusOf(shop, { take: both, decide: both, give: both }), "committed", "the status");
+				same(statusOf(shop, { take: both, decide: both }), "committed", "the status");
 				world.wait(10);
 				same(`${shop.warned("returned new data")} ${openCount(world)}`, "0 0", "warnings and open requests");
+			});
+
+			check("a give that writes and also returns new data leaves its request open", (shop, world) => {
+				statusOf(shop, { give: (data) => [data.coins++, richer(data)][1] });
+				world.wait(10);
+				same(`${shop.warned("returned new data")} ${openCount(world)}`, "1 1", "warnings and open requests");
+				same(shop.ann.data().coins, START_COINS - PAID, "coins");
 			});
 		});
 	}

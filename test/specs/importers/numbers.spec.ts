@@ -111,7 +111,9 @@ export = () => {
 		simulate({}, (world) => {
 			const wrong = (data: unknown) => ({ ...BROKEN, name: (data as Stats).name });
 			const migrations = [{ name: "wrong", migrate: wrong }];
-			const lobby = new Game<object>(world, { driver: { defaults: {}, migrations, importLegacy: wrong } });
+			const lobby = new Game<object>(world, {
+				driver: { defaults: {}, migrations, importLegacy: wrong, migrateImports: false },
+			});
 			world.store(STORE).set("old", { name: "Ann" });
 			expectText(failureOf(lobby.tryLoad("old")).message, "importLegacy", "data.");
 			world.store(STORE).set("own", recordWith({ name: "Ann" }));

@@ -321,8 +321,9 @@ export = () => {
 					world.store(STORE).set(key, value);
 					const version = world.store(STORE).info(key)!.version;
 					const guild = hall.open(key);
-					same(failureOf(hall.fetch(guild)).type, kind, `the fetch of ${key}`);
 					hall.give(guild, "a").unwrap();
+					same(failureOf(hall.fetch(guild)).type, kind, `the fetch of ${key}`);
+					if (kind === "outdated") same(failureOf(hall.give(guild, "b")).type, kind, "a later edit");
 					const since = world.now();
 					same(failureOf(hall.save(guild)).type, kind, `the save of ${key}`);
 					must(world.now() - since < 1, `${key} was tried on although that cannot help`);

@@ -94,32 +94,27 @@ export = () => {
 			{ migrateImports: true, coins: 140 },
 			{ migrateImports: "rename", coins: 70 },
 			{ migrateImports: false, coins: 0 },
-			{ coins: 0 },
 		]) {
 			it(`set to ${migrateImports} runs the migrations that it selects once, turning 70 imported gold into ${coins} coins`, () => {
 				moving(profileOf({ gold: 70 }), { migrations, migrateImports }, (shop) => {
 					shop.release(shop.load()).unwrap();
 					same(shop.load().data.coins, coins, "coins");
-					same(shop.warned("[import_migrations_unset]"), migrateImports === undefined ? 1 : 0, "warnings");
+					same(shop.server.warnings.join(), "", "the warnings");
 				});
 			});
 		}
 
-		it("is asked for when Studio creates a driver that imports and migrates, and not by a live server", () =>
+		it("is required by a driver that imports and migrates, in Studio and on a live server", () =>
 			simulate({}, (world) => {
 				const importLegacy = (value: unknown) => value as never;
-				const warningsOf = (driver: Partial<DriverOptions<Coins>>, isStudio = true) => {
-					const on = world.startServer({ isStudio });
-					new Game(world, { on, driver });
-					return on.warnings.filter(
-						(text) => text.find("[import_migrations_unset]", 1, true)[0] !== undefined,
-					);
-				};
-				expectText(warningsOf({ importLegacy, migrations })[0], "the first migration that you have added");
-				same(warningsOf({ importLegacy, migrations }, false).size(), 0, "on a live server");
-				same(warningsOf({ importLegacy, migrations, migrateImports: false }).size(), 0, "with the option");
-				same(warningsOf({ importLegacy }).size(), 0, "without migrations");
-				same(warningsOf({ migrations }).size(), 0, "without an import");
+				for (const isStudio of [true, false]) {
+					const create = (driver: Partial<DriverOptions<Coins>>) =>
+						new Game(world, { on: world.startServer({ isStudio }), driver });
+					thrownBy(() => create({ importLegacy, migrations }), 'set "migrateImports"', "the first migration");
+					create({ importLegacy, migrations, migrateImports: false });
+					create({ importLegacy });
+					create({ migrations });
+				}
 			}));
 
 		it("leaves the old record unchanged if a migration throws, and rejects an unknown migration name", () => {

@@ -1,5 +1,5 @@
-import { trade, transaction } from "../../../src";
-import { expectText, same, textOf, thrownBy } from "../assertions";
+import { Result, trade, transaction } from "../../../src";
+import { expectText, failureOf, same, textOf, thrownBy } from "../assertions";
 import { Game, KEY, playWith, recordWith, STORE, USER } from "../game";
 
 interface Armory {
@@ -28,7 +28,7 @@ export = () => {
 					lobby.release(own).unwrap();
 				}
 				same(friend.data.coins, 1, "the sticks given");
-				same(lobby.warned("[default_erased]"), 0, "warnings");
+				same(lobby.server.warnings.join(), "", "the warnings");
 			});
 		});
 
@@ -61,8 +61,8 @@ export = () => {
 		});
 	});
 
-	describe("a live server warns once if a field that the defaults would restore is removed through", () => {
-		const ways: Record<string, (driver: Game<Armory>["driver"], key: string) => { unwrap(): unknown }> = {
+	describe("a field that the defaults would restore cannot be removed through", () => {
+		const ways: Record<string, (driver: Game<Armory>["driver"], key: string) => Result<unknown>> = {
 			update: (own, key) => own.load(key).unwrap().update(disarm),
 			edit: (own, key) =>
 				own
@@ -71,7 +71,11 @@ export = () => {
 					.edit((data) => {
 						delete data.weapons.stick;
 					}),
-			lockless: (own, key) => own.lockless(key).unwrap().update(disarm),
+			lockless: (own, key) => {
+				const guild = own.lockless(key).unwrap();
+				guild.update(disarm).unwrap();
+				return guild.save();
+			},
 			message: (own, key) => own.message<number>(key, disarm).send(key, 0),
 			transaction: (own, key) => own.transaction([own.load(key).unwrap()], ([data]) => [disarm(data)]),
 			trade: (own, key) =>
@@ -80,10 +84,14 @@ export = () => {
 		for (const [name, remove] of pairs(ways)) {
 			it(name, () => {
 				playWith<Armory>({ driver: { defaults: { coins: 0, weapons: STICK } }, attach: false }, (lobby) => {
-					for (const key of ["a", "b"]) lobby.run(() => remove(lobby.driver, key)).unwrap();
+					lobby.world.store(STORE).set("a", recordWith({ coins: 0, weapons: STICK }));
+					const result = lobby.run(() => remove(lobby.driver, "a"));
 					lobby.world.wait(60);
-					same(lobby.server.warnings.size(), 1, "warnings");
-					expectText(lobby.server.warnings[0], "data.weapons.stick,", '"starter"');
+					// The send succeeds, and its message waits.
+					const told = name === "message" ? lobby.server.warnings.join() : failureOf(result).message;
+					expectText(told, "data.weapons.stick,", '"starter"');
+					lobby.run(() => lobby.driver.saveAll()).unwrap();
+					same(textOf((lobby.record("a")!.Data as Armory).weapons), textOf(STICK), "the stored weapons");
 				});
 			});
 		}

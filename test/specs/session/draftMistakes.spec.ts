@@ -1,5 +1,5 @@
 import { editing, Profile, receipts, trade, transaction } from "../../../src";
-import { failureOf } from "../assertions";
+import { failureOf, thrownBy } from "../assertions";
 import { Game, playWith, USER } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
 
@@ -13,7 +13,6 @@ interface Data {
 	bank: Array<Pet>;
 }
 
-const SLIP = "[return_ignored]";
 const richer = (data: Data): Data => ({ ...data, coins: data.coins + 1 });
 
 function withLobby(body: (lobby: Game<Data>) => void): void {
@@ -75,26 +74,31 @@ export = () => {
 				),
 	};
 	for (const [name, prepare] of pairs(slips)) {
-		it(`returning new data instead of changing the draft has no effect, and warns once: ${name}`, () => {
+		it(`returning new data instead of changing the draft changes nothing, and is reported: ${name}`, () => {
 			withLobby((lobby) => {
 				const slip = prepare(lobby);
 				const [ann, bob] = [lobby.attach().join().profile, lobby.join(8).profile];
-				for (const _ of $range(1, 2)) lobby.run(() => slip(ann, bob));
+				const problem =
+					name === "trade" || name === "driver.transaction" ? "returned a table" : "returned new data";
+				if (name === "a product" || name === "a message") {
+					lobby.run(() => slip(ann, bob));
+					expect(lobby.warned(problem)).to.equal(1);
+				} else lobby.run(() => thrownBy(() => slip(ann, bob), problem));
 				expect(ann.data.coins + bob.data.coins).to.equal(0);
-				expect(lobby.warned(SLIP)).to.equal(1);
 			});
 		});
 	}
 
-	it("returning the draft, one of its fields, or a copy of a changed draft does not warn", () => {
+	it("returning the draft, one of its fields, or a copy of a changed draft is accepted", () => {
 		withLobby((lobby) => {
 			const profile = lobby.load();
 			lobby.run(() => {
-				profile.edit((data) => data);
-				profile.edit((data) => (data.bank = []));
-				profile.edit((data) => ({ ...data, coins: ++data.coins }));
+				profile.edit((data) => data).unwrap();
+				profile.edit((data) => (data.bank = [])).unwrap();
+				profile.edit((data) => ({ ...data, coins: ++data.coins })).unwrap();
 			});
-			expect(lobby.warned(SLIP)).to.equal(0);
+			expect(profile.data.coins).to.equal(1);
+			expect(lobby.server.warnings.join()).to.equal("");
 		});
 	});
 };

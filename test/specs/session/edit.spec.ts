@@ -38,7 +38,7 @@ const swap = (a: Draft<Data>, b: Draft<Data>) => a.pets.push(b.pets.pop()!);
 
 export = () => {
 	describe("profile.edit", () => {
-		it("fires onChanged only for a change, ignores the return value, and produces a minimal patch", () => {
+		it("fires onChanged only for a change, ignores a returned table, and produces a minimal patch", () => {
 			withPlayers((ann) => {
 				const before = ann.data;
 				let changes = 0;
@@ -46,7 +46,10 @@ export = () => {
 				same(ann.edit((data) => (data.pets = [...data.pets])).unwrap(), before, "the data without a change");
 				ann.edit((data) => data.pets.shift()).unwrap();
 				same(encodeJson(patchOf(ann.data, [before])), '{"pets":[[[1,165]],true]}', "the patch");
-				same(ann.edit((data) => (data.music = false)).unwrap().music, false, "the music");
+				const muted = ann.edit((data) => {
+					data.music = false;
+				});
+				same(muted.unwrap().music, false, "the music");
 				same(changes, 2, "the changes");
 			});
 		});

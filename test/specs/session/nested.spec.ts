@@ -1,6 +1,6 @@
 import { Draft, editing, Profile, receipts, trade, transaction } from "../../../src";
 import { simulate } from "../../../kit/cloud/simulate";
-import { expectText, failureOf, holds, same, thrownBy } from "../assertions";
+import { expectText, failureOf, same, thrownBy } from "../assertions";
 import { Game, playWith } from "../game";
 import { PRODUCT, receiptOf } from "../receipts/shop";
 
@@ -28,8 +28,6 @@ function withPlayers(body: (ann: Profile<Data>, bob: Profile<Data>, lobby: Game<
 		lobby.run(() => body(ann, bob, lobby));
 	});
 }
-
-const staleReads = ({ server }: Game<Data>) => server.warnings.filter((text) => holds(text, "[stale_read]"));
 
 type Change = (data: Draft<Data>) => void;
 
@@ -76,7 +74,7 @@ export = () => {
 				same(textOf(bob.data), "100 [] 0", "Bob's data");
 				ann.save().unwrap();
 				same(textOf(lobby.record()!.Data as Data), "599 [2] 11", "the record");
-				same(staleReads(lobby).size(), 0, "warnings");
+				same(lobby.server.warnings.join(), "", "the warnings");
 			});
 		});
 
@@ -134,28 +132,46 @@ export = () => {
 		});
 	});
 
-	it("a nested call that fails changes nothing, and the outer one goes on", () => {
+	it("a nested call that fails changes nothing, and the outer one goes on unless the call was rejected", () => {
 		withPlayers((ann, _, { server }) => {
-			ann.edit((data) => {
-				award(ann, 1);
-				const attempt = (last: Change) =>
-					ann.edit((own) => [award(ann, 50), own.pets.push({ level: 1 }), last(own)]);
-				thrownBy(() => attempt(() => error("no luck")), "no luck");
-				thrownBy(() => attempt(() => server.task.wait(1)), "nested.spec", "profile.edit yielded");
-				same(failureOf(attempt((own) => (own.pets[0].level = 0 / 0))).path, "data.pets[0].level", "the path");
-				same(failureOf(ann.set("pets", [{ level: math.huge }])).type, "invalid_data", "the error");
-				const cycle = new Array<object>();
-				cycle.push(cycle);
-				same(failureOf(ann.set("pets", cycle as never)).type, "invalid_data", "the error");
-				same(failureOf(ann.increment("gems" as "coins", 1)).type, "invalid_data", "the error");
+			const attempt = (last: Change) =>
+				ann.edit((own) => [award(ann, 50), own.pets.push({ level: 1 }), last(own)]);
+			const expectUnchanged = (data: Data): void => {
 				same(textOf(data), "101 [] 1", "the draft");
 				same(textOf(ann.data), "101 [] 1", "profile.data");
+			};
+			ann.edit((data) => {
+				award(ann, 1);
+				thrownBy(() => attempt(() => error("no luck")), "no luck");
+				thrownBy(() => attempt(() => server.task.wait(1)), "nested.spec", "profile.edit yielded");
+				expectUnchanged(data);
 			}).unwrap();
+			const cycle = new Array<object>();
+			cycle.push(cycle);
+			const rejections = [
+				() =>
+					same(
+						failureOf(attempt((own) => (own.pets[0].level = 0 / 0))).path,
+						"data.pets[0].level",
+						"the path",
+					),
+				() => same(failureOf(ann.set("pets", [{ level: math.huge }])).type, "invalid_data", "the error"),
+				() => same(failureOf(ann.set("pets", cycle as never)).type, "invalid_data", "the error"),
+				() => same(failureOf(ann.increment("gems" as "coins", 1)).type, "invalid_data", "the error"),
+			];
+			for (const reject of rejections) {
+				const edited = ann.edit((data) => {
+					reject();
+					expectUnchanged(data);
+					award(ann, 1);
+				});
+				same(failureOf(edited).type, "invalid_data", "the outer error");
+			}
 			same(textOf(ann.data), "101 [] 1", "the data");
 		});
 	});
 
-	it("between the calls of ctx.edit, profile.data shows the last nested call, and warns of direct writes", () => {
+	it("between the calls of ctx.edit, profile.data shows nested calls and direct writes", () => {
 		withPlayers((ann, _, lobby) => {
 			const buyThree = (pay: Change) =>
 				transaction([ann], (ctx) => {
@@ -164,10 +180,11 @@ export = () => {
 					return true;
 				});
 			buyThree(() => award(ann, -60)).unwrap();
-			same(`${textOf(ann.data)}, ${staleReads(lobby).size()}`, "40 [] 1, 0", "the data and the warnings");
+			same(textOf(ann.data), "40 [] 1", "the data");
 			award(ann, 60);
-			buyThree((data) => (data.coins -= 10)).unwrap();
-			same(`${textOf(ann.data)}, ${staleReads(lobby).size()}`, "70 [] 2, 1", "the data and the warnings");
+			buyThree((data) => (data.coins -= 30)).unwrap();
+			same(textOf(ann.data), "40 [] 2", "the data");
+			same(lobby.server.warnings.join(), "", "the warnings");
 		});
 	});
 
@@ -234,20 +251,22 @@ export = () => {
 		});
 	});
 
-	it("a read after a direct write shows the old data, and warns once with its line", () => {
+	it("a read after a helper or a direct write shows what is spent", () => {
 		withPlayers((ann, _, lobby) => {
 			const canAfford = (price: number): boolean => ann.data.coins >= price;
 			ann.edit(() => {
 				while (canAfford(60)) award(ann, -60);
 			}).unwrap();
-			same(staleReads(lobby).size(), 0, "warnings with helpers only");
 			ann.edit((data) => {
 				for (const _ of $range(1, 200)) canAfford(1);
-				for (const _ of $range(1, 3)) if (canAfford(40)) data.pets.push({ level: 1 });
+				for (const _ of $range(1, 3)) {
+					if (!canAfford(40)) continue;
+					data.coins -= 40;
+					data.pets.push({ level: 1 });
+				}
 			}).unwrap();
-			same(textOf(ann.data), "40 [1, 1, 1] 1", "the data");
-			same(staleReads(lobby).size(), 1, "warnings");
-			expectText(staleReads(lobby)[0], "profile.data at ", "nested.spec:", '"Player_7"');
+			same(textOf(ann.data), "0 [1] 1", "the data");
+			same(lobby.server.warnings.join(), "", "the warnings");
 		});
 	});
 };

@@ -1,7 +1,7 @@
 import { create } from "../../../src/dropIn/profileStore";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { expectText, holds, same, thrownBy } from "../assertions";
+import { expectText, same, thrownBy } from "../assertions";
 import { Game, KEY, STORE } from "../game";
 
 interface Data {
@@ -38,7 +38,6 @@ export = () => {
 	for (const [writer, write] of pairs(WRITERS)) {
 		it(`migrateShared selects the migrations for a record of ${writer}, and none runs twice`, () => {
 			const cases = [
-				{ steps: "old ab" },
 				{ option: true, steps: "old ab" },
 				{ option: "b", steps: "old b" },
 				{ option: false, steps: "old " },
@@ -47,11 +46,6 @@ export = () => {
 				simulate({}, (world) => {
 					write(world);
 					const lobby = startDriver(world, option);
-					same(
-						holds(lobby.server.warnings.join(), "[shared_migrations_unset]"),
-						option === undefined,
-						"the warning",
-					);
 					const profile = lobby.load();
 					same(profile.data.steps, steps, "the data");
 					lobby.run(() => profile.release()).unwrap();
@@ -61,8 +55,9 @@ export = () => {
 		});
 	}
 
-	it("migrateShared must name a migration, and needs shareWith", () => {
+	it("migrateShared is required with migrations, must name one, and needs shareWith", () => {
 		simulate({}, (world) => {
+			thrownBy(() => startDriver(world), 'set "migrateShared"');
 			thrownBy(() => startDriver(world, "c"), '"migrateShared": no migration is named "c"');
 			thrownBy(() => new Game(world, { driver: { migrateShared: true } }), '"migrateShared" needs "shareWith"');
 		});

@@ -114,7 +114,7 @@ export = () => {
 				return data as Data;
 			};
 			const check = (data: unknown): data is Data => look(data).CKCarried === undefined;
-			const lobby = driver(world, { check, migrations: [{ name: "same", migrate: look }] });
+			const lobby = driver(world, { check, migrations: [{ name: "same", migrate: look }], migrateShared: true });
 			sameAs(lobby.run(() => lobby.driver.peek(KEY)).unwrap(), { coins: 500 }, "the peek");
 			sameAs(lobby.join().profile.data, { coins: 500 }, "the load");
 			sameAs([...seen], ["coins"], "the fields seen");

@@ -89,7 +89,7 @@ export = () => {
 				((data as Data).pet as Data).name = GAP;
 				return data;
 			};
-			const options = { migrations: [{ name: "rename", migrate }] };
+			const options = { migrations: [{ name: "rename", migrate }], migrateShared: true };
 			const first = driver(world, options);
 			const { profile } = first.join();
 			buffer.writeu8((profile.data.box as { bytes: buffer }).bytes, 0, 0);
@@ -104,7 +104,10 @@ export = () => {
 	const BESIDE_A_GAP: Record<string, { stored: Data; loaded?: Data; options?: Partial<DriverOptions<Data>> }> = {
 		"a megabyte of other data": { stored: { plot: "x".rep(1_000_000) } },
 		NaN: { stored: { list: [0 / 0, undefined, 1], ratio: 0 / 0 }, loaded: { list: [0, undefined, 1], ratio: 0 } },
-		"a migration": { stored: {}, options: { migrations: [{ name: "same", migrate: (data) => data }] } },
+		"a migration": {
+			stored: {},
+			options: { migrations: [{ name: "same", migrate: (data) => data }], migrateShared: true },
+		},
 	};
 	for (const [what, { stored, loaded = stored, options }] of pairs(BESIDE_A_GAP)) {
 		it(`a shareWith driver keeps a crashed drop-in's array with holes but rejects a new one, in a record with ${what}`, () => {

@@ -16,7 +16,12 @@ const elsewhere = fromProfileStore((data) => data as Data, {
 
 const CASES = [
 	["Data.PurchaseIdCache", { PurchaseIdCache: ["P"] }, {}, SHARED],
-	["a field that a migration removes", { PurchaseIdCache: ["P"] }, {}, { ...SHARED, migrations: [dropsIds] }],
+	[
+		"a field that a migration removes",
+		{ PurchaseIdCache: ["P"] },
+		{},
+		{ ...SHARED, migrations: [dropsIds], migrateShared: true },
+	],
 	["ProfileService's meta tag", {}, { MetaTags: { ProfilePurchaseIds: ["P"] } }, SHARED],
 	["MetaData, for an import", {}, { Bought: ["P"] }, { importLegacy: elsewhere }],
 ] as const;

@@ -171,19 +171,6 @@ export const DRIVER_SCENES: ReadonlyArray<Scene> = [
 		},
 	},
 	{
-		title: "a nested edit that failed and kept its helper's change warns",
-		modules: ["editing/functionRun"],
-		play: ({ world, lobby, ann, bob }) => {
-			const third = lobby.join(3).profile;
-			const fail = (): never => {
-				third.increment("coins", 1);
-				error("no deal");
-			};
-			lobby.run(() => ann.edit(() => pcall(() => bob.edit(fail))[1])).unwrap();
-			world.waitUntil(() => lobby.warned("[partial_edit]") === 1, 0.1);
-		},
-	},
-	{
 		title: "a broken invariant ends its session",
 		modules: ["session/writes/writeQueue"],
 		play: ({ world, lobby }) => {

@@ -109,10 +109,11 @@ export = () => {
 			}
 		});
 
-		it("rule 6.5: commits without writing data if it changes nothing", () => {
+		it("rule 6.5: writes no data if it changes nothing, and then commits only if it returns true", () => {
 			open(TWO_LOCKED, (parties) => {
 				const { profiles, host } = parties;
-				expect(host.server.run(() => transaction(profiles, () => {})).unwrap()).to.equal("committed");
+				expect(host.server.run(() => transaction(profiles, () => true)).unwrap()).to.equal("committed");
+				expect(host.server.run(() => transaction(profiles, () => {})).unwrap()).to.equal(false);
 				expect(writes(parties)).to.equal(0);
 			});
 		});
