@@ -206,6 +206,7 @@ export = () => {
 			const fickle = escrow(shop.players, shop.counters, "fickle", {
 				take: () => true,
 				decide: (bank) => ++runs === 1 && (bank.coins = 1),
+				give: () => {},
 			});
 			// A dead server's write lands as it was decided.
 			shop.fault("Counters", { effect: "landLate", seconds: 10, count: 1, durableOnly: true });
@@ -367,7 +368,11 @@ export = () => {
 	it("rule X13: a shared key full of a crashed server's answers rejects requests as busy until they are archived [long]", () =>
 		play((shop, world) => {
 			const define = (on: Shop | Bazaar) =>
-				escrow(on.players, on.counters, "big", { take: () => true, decide: () => "x".rep(4000) });
+				escrow(on.players, on.counters, "big", {
+					take: () => true,
+					decide: () => "x".rep(4000),
+					give: () => {},
+				});
 			const big = define(shop);
 			shop.crashAfter("Counters", () => {
 				for (const _ of $range(1, 12)) shop.start(() => big.run(shop.ann.profile, BANK, undefined));
@@ -385,7 +390,11 @@ export = () => {
 
 	it("rule X13: 30 concurrent escrow requests with answers of 4 KB all commit [long]", () =>
 		play((shop) => {
-			const big = escrow(shop.players, shop.counters, "big", { take: () => true, decide: () => "x".rep(4000) });
+			const big = escrow(shop.players, shop.counters, "big", {
+				take: () => true,
+				decide: () => "x".rep(4000),
+				give: () => {},
+			});
 			const calls = new Array<number>(30, 0).map(() => shop.start(() => big.run(shop.ann.profile, BANK, 0)));
 			same(calls.map((each) => shop.statusOf(each)).join(""), "committed".rep(30), "the statuses");
 		}));

@@ -14,6 +14,7 @@ function addOne({ profiles }: Parties, count = profiles.size()): Result<Transact
 		profiles.forEach((profile, index) => {
 			if (index < count) ctx.set(profile, { ...ctx.get(profile), coins: ctx.get(profile).coins + 1 });
 		});
+		return true;
 	});
 }
 
