@@ -222,8 +222,6 @@ editing(change: (data: Draft<T>, info: ReceiptInfo) => unknown, path?: EditPath)
 
 /** The page or section with an example of each main call. */
 export const EXAMPLES: Readonly<Record<string, string>> = {
-	allOrNothing: "getting-started.md",
-	strict: "upgrading.md",
 	"driver.attach": "getting-started.md",
 	"driver.load": "recipes.md#save-slots",
 	"driver.lockless": "lockless.md",

@@ -114,8 +114,8 @@ void test("every entry of the reference starts with its TypeScript and Luau sign
 	}
 });
 
-void test("no signature of the reference shows a conditional type or NoInfer", () => {
-	assert.deepEqual(reference.match(/^.*(\bextends [^,\n]* \? |NoInfer).*$/gm), null);
+void test("no signature of the reference shows a type that only guides the compiler", () => {
+	assert.deepEqual(reference.match(/^.*(\bextends [^,\n]* \? |NoInfer|AnyAnswer|StepAnswer).*$/gm), null);
 });
 
 void test("every example that the reference links to uses its call", () => {
