@@ -49,6 +49,7 @@ export function exchange(first: Party, second: Party): Result<TransactionOutcome
 			if (!give(a, b, first.offer) || !give(b, a, second.offer)) return false;
 			addHistory(a, first.offer, second);
 			addHistory(b, second.offer, first);
+			return true;
 		}),
 	);
 }

@@ -8,7 +8,6 @@ interface Data {
 
 /** What each sample exports, by its name in `test/node/integration/docs/spending.ts`. */
 interface Samples {
-	readonly payFee: { readonly payFee: (payer: Profile<Data>) => boolean };
 	readonly dailyReward: { readonly claimDaily: (claimer: Player, account: Profile<Data>) => boolean };
 	readonly luauFlags: {
 		readonly isOn: (feature: string, userId: number) => boolean;
@@ -20,27 +19,20 @@ interface Samples {
 const sample = <K extends keyof Samples>(server: GameServer, language: string, name: K) =>
 	server.require<Samples[K]>(`ServerScriptService/Game/whole/${language}/${name}`);
 
-function loadOn(server: GameServer, language: string, coins: number): Profile<Data> {
+function loadOn(server: GameServer, language: string): Profile<Data> {
 	const path = `ServerScriptService/${language === "ts" ? "Game/library" : "Baton"}`;
 	const { DataDriver } = server.require<typeof import("./library")>(path);
-	const defaults = { coins, lastDay: 0 };
+	const defaults = { coins: 0, lastDay: 0 };
 	return server.run(() => new DataDriver({ name: "Wallets", defaults }).load(1).unwrap());
 }
 
 export = () => {
 	for (const language of ["ts", "luau"]) {
-		it(`a fee of 10 is paid from 15 coins, and not from the remaining 5 (${language})`, () => {
-			const server = new Cloud().startServer({ scripts: false });
-			const { payFee } = sample(server, language, "payFee");
-			const payer = loadOn(server, language, 15);
-			expect(server.run(() => `${payFee(payer)} ${payFee(payer)} ${payer.data.coins}`)).to.equal("true false 5");
-		});
-
 		it(`a daily reward pays and succeeds once a day, even for a double click (${language})`, () => {
 			const cloud = new Cloud({ slowCalls: true });
 			const server = cloud.startServer({ scripts: false });
 			const { claimDaily } = sample(server, language, "dailyReward");
-			const [{ player }, account] = [server.join(1), loadOn(server, language, 0)];
+			const [{ player }, account] = [server.join(1), loadOn(server, language)];
 			let successes = 0;
 			const click = (): unknown => claimDaily(player, account) && ++successes;
 			for (const _ of $range(1, 2)) server.globals.task.spawn(click);

@@ -33,7 +33,7 @@ function told({ gold = 0, coins = 0, gems, pets, house }: Veteran): string {
 }
 
 /** What a veteran has under the sample, after a visit to a version with the first `known` migrations of its list. */
-function migrated(language: Language, name: string, known: number): Veteran {
+function migrated(language: Language, name: string, known: number, wallet: Veteran): Veteran {
 	const cloud = new Cloud();
 	const server = cloud.startServer({ scripts: false });
 	const sample = server.require<{ playerData?: DataDriver<Veteran>; migrations?: Array<Migration> }>(
@@ -45,7 +45,7 @@ function migrated(language: Language, name: string, known: number): Veteran {
 		return on.run(() => new Baton.DataDriver({ name: "PlayerData", defaults, migrations }));
 	};
 	const [first, second] = [cloud.startServer({ scripts: false }), cloud.startServer({ scripts: false })];
-	visit(first, driverOn(first, { ...BELONGINGS, gold: 70 }, 0));
+	visit(first, driverOn(first, { ...BELONGINGS, ...wallet }, 0));
 	visit(second, driverOn(second, {}, known));
 	return visit(server, sample.playerData ?? driverOn(server, {}, math.huge));
 }
@@ -54,8 +54,12 @@ export = () => {
 	for (const language of ["ts", "luau"] as const) {
 		for (const { Name: name } of script.Parent!.WaitForChild("migrations").WaitForChild(language).GetChildren()) {
 			it(`the migrations of ${name} (${language}) keep every other field`, () => {
-				for (const known of [0, 1]) {
-					expect(told(migrated(language, name, known))).to.equal("70 gold or coins, 40 gems, Rex, 3 rooms");
+				// The second veteran lacks the field that the samples rename.
+				for (const wallet of [{ gold: 70 }, { coins: 70 }]) {
+					for (const known of [0, 1]) {
+						const veteran = migrated(language, name, known, wallet);
+						expect(told(veteran)).to.equal("70 gold or coins, 40 gems, Rex, 3 rooms");
+					}
 				}
 			});
 		}

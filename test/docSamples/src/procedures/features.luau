@@ -40,7 +40,7 @@ end
 function Features.defineGift(Baton, driver, version)
 	local add = version.add or addCoins
 	local function receive(data, sent)
-		add(data, sent.coins)
+		return add(data, sent.coins)
 	end
 	return driver:message("gift", Baton.editing(receive), version.gift)
 end
@@ -59,7 +59,7 @@ function Features.install(host, version)
 
 	server.game:GetService("MarketplaceService").ProcessReceipt = Baton.receipts(host.driver, {
 		[PRODUCT] = Baton.editing(function(data, receipt)
-			add(data, Features.PRODUCT_COINS, receipt)
+			return add(data, Features.PRODUCT_COINS, receipt)
 		end),
 	})
 

@@ -178,7 +178,7 @@ local IN_GOLD = {
 	end,
 }
 
-local migrateLater = Live.scenario(function(cloud, language, version)
+local migrateLater = Live.scenario(function(cloud, language)
 	storeCoins(cloud, { 100, 100, 5000, 100 })
 	local old = Live.startDriver(cloud, {
 		defaults = { gold = 0 },
@@ -188,7 +188,7 @@ local migrateLater = Live.scenario(function(cloud, language, version)
 	}, IN_GOLD)
 	Regulars.play(old, "gold")
 	old.trade(old.join(1), old.join(2), 30, "gold")
-	local new = Live.startSample(cloud, language, version)
+	local new = Live.startSample(cloud, language, "laterMigration")
 	old.leave(1)
 	new.trade(new.join(1), new.join(3), 10)
 	-- The old server still imports, and takes newcomers.
@@ -197,7 +197,7 @@ local migrateLater = Live.scenario(function(cloud, language, version)
 	new.earn(new.join(6), 9)
 	old.crash()
 	new.server:close()
-	local last = Live.startSample(cloud, language, version)
+	local last = Live.startSample(cloud, language, "laterMigration")
 	return `{last.coinsOf(1, 2, 3, 4, 5, 6)}; {Regulars.revisit(last)}`
 end)
 
@@ -227,9 +227,8 @@ return function()
 			expect(retryOldPurchase(language)).to.equal(Regulars.report({ score = "none" }))
 		end)
 
-		it(`a later migration reaches a returning player only with migrateImports ({language})`, function()
-			expect(migrateLater(language, "laterMigration")).to.equal(`60 130 5010 101 7 9; {Regulars.report()}`)
-			expect(migrateLater(language, "skippedMigration")).to.equal(`60 130 10 101 7 9; {Regulars.report()}`)
+		it(`a later migration reaches a returning player ({language})`, function()
+			expect(migrateLater(language)).to.equal(`60 130 5010 101 7 9; {Regulars.report()}`)
 		end)
 	end
 

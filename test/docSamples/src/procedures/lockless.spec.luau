@@ -22,11 +22,13 @@ local function startNew(cloud, language)
 	return Live.startDriver(cloud, nil, { guilds = guilds })
 end
 
+-- Returns "queued", or the type of the edit's error.
 local function add(host, field, amount)
-	host.server:run(function()
+	return host.server:run(function()
 		local guild = host.guilds:lockless(GUILD):unwrap()
-		guild:increment(field, amount):unwrap()
+		local added = guild:increment(field, amount)
 		guild:save()
+		return if added.success then "queued" else added.error.type
 	end)
 end
 
@@ -45,24 +47,24 @@ local changeFormat = Live.scenario(function(cloud, language, closesOldServers)
 	local busy = if closesOldServers then startNew(cloud, language) else old
 	busy.trade(busy.join(1), busy.join(2), 10)
 	busy.earn(busy.join(3), 7)
-	add(busy, "bank", 20)
+	local first = add(busy, "bank", 20)
 	add(new, "bank", 3)
 	new.server:crash()
-	add(busy, "bank", 400)
+	local second = add(busy, "bank", 400)
 	busy.server:close()
 
 	local last = startNew(cloud, language)
 	local guild = last.server:run(function()
 		return last.guilds:peek(GUILD):unwrap()
 	end)
-	return `bank {guild.bank}, level {guild.level}, players {last.coinsOf(1, 2, 3)}; {Regulars.revisit(last)}`
+	return `{first} {second}, bank {guild.bank}, level {guild.level}, players {last.coinsOf(1, 2, 3)}; {Regulars.revisit(last)}`
 end)
 
 return function()
-	local function withBank(bank)
-		return `bank {bank}, level 3, players 90 110 7; {Regulars.report({ bank = bank })}`
+	local function withBank(bank, secondEdit)
+		return `queued {secondEdit}, bank {bank}, level 3, players 90 110 7; {Regulars.report({ bank = bank })}`
 	end
-	local WHOLE = withBank(523)
+	local WHOLE = withBank(523, "queued")
 
 	for _, language in Live.LANGUAGES do
 		it(`a new default of a lockless key keeps the edits of old servers ({language})`, function()
@@ -72,6 +74,6 @@ return function()
 
 	it("a migration of a lockless key keeps every edit only if the old servers are closed", function()
 		expect(changeFormat(nil, true)).to.equal(WHOLE)
-		expect(changeFormat(nil, false)).to.equal(withBank(103))
+		expect(changeFormat(nil, false)).to.equal(withBank(103, "outdated"))
 	end)
 end

@@ -26,8 +26,11 @@ local FAULTY = {
 -- The game's products and messages, as the steps change them.
 local GUARDED = {
 	add = function(data, coins)
-		assert(data.isSound, "not restored yet")
+		if not data.isSound then
+			return false
+		end
 		data.coins += coins
+		return nil
 	end,
 }
 

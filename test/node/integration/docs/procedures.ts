@@ -26,7 +26,6 @@ const DRIVER = ["playerData"];
 // The specs attach every driver themselves.
 const WITHOUT_ATTACH = [/^playerData.attach\(\)/m, ""] as const;
 
-const laterMigration = { page: IMPORTING, has: /gold becomes coins/, exports: DRIVER };
 const sharingDriver = { page: SWITCH, has: /StartSessionAsync[^]*shareWith/, exports: DRIVER };
 const repair = { page: "docs/incidents.md", has: /isSound/, exports: DRIVER };
 const markedImport = { page: IMPORTING, has: /our old code/, exports: DRIVER };
@@ -88,8 +87,7 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
 	markingCode: { page: IMPORTING, has: /isImported/, exports: ["isImported", "load", "save"] },
 	markedImport,
 	importWithPurchases: { ...markedImport, changes: (language) => [PURCHASE_IDS[language]] },
-	laterMigration,
-	skippedMigration: { ...laterMigration, changes: () => [[/^\tmigrateImports.*/m, ""]] },
+	laterMigration: { page: IMPORTING, has: /gold becomes coins/, exports: DRIVER },
 	locklessField: { page: "docs/lockless.md", has: /level/, exports: ["guilds"] },
 	sharingDriver: { ...sharingDriver, changes: () => [WITHOUT_ATTACH] },
 	receivingDriver: { ...sharingDriver, changes: (language) => [[WITHOUT_ATTACH[0], waitingGifts(language)]] },

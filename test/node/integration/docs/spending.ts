@@ -46,7 +46,7 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	buySword: { page: "docs/editing.md", has: /"sword"/, clickFrom: WHOLE },
 	earn: { page: "docs/editing.md", has: /old\.coins/, clickFrom: WHOLE },
 	sellById: { page: "docs/editing.md", has: /function cashIn/, call: 'cashIn(owner, "Rex")' },
-	payFee: { page: "docs/editing.md", has: /function payFee/, exports: ["payFee"], hasNoScene: true },
+	theft: { page: GROWN_PAGE, has: /function stealPet/, exports: ["stealPet"], hasNoScene: true },
 	dailyReward: { page: RECIPES, has: /function claimDaily/, exports: ["claimDaily"], hasNoScene: true },
 	luauFlags: { page: RECIPES, has: /SHARES/, exports: ["isOn", "refresh", "set"], hasNoScene: true, only: "luau" },
 	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.(update|edit)/s, call: GIVE },
@@ -167,7 +167,6 @@ const NOT_PLAYED: ReadonlyArray<Place> = [
 	{ page: "docs/values.md", has: /hotbar/ },
 	{ page: "docs/editing.md", has: /"steps"/ },
 	{ page: "docs/recipes.md", has: /SHARES/ },
-	{ page: "docs/edits-in-depth.md", has: /applyPurchase/ },
 	{ page: "docs/support.md", has: /bannedUntil/ },
 	// A counter in a form that needs Flamework. A spec of the recipes plays it.
 	{ page: "docs/recipes.md", has: /VisitCounter/ },
