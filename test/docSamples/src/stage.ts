@@ -42,6 +42,9 @@ export class Stage {
 		this.cloud.expectWarning("purchase_deferred");
 		// That sample is wrong on purpose.
 		if (module === `${language}/faultyGift`) this.cloud.expectWarning("edit_rejected");
+		// That sample logs the error of each click that comes too early or too late.
+		if (module === `${language}/deposit`)
+			for (const text of ["is in another trade", "was released"]) this.cloud.expectWarning(text);
 		const Baton = server.require<Library>(`ServerScriptService/${language === "ts" ? "Game/library" : "Baton"}`);
 		const start = server.require<(names: ServerNames) => Started>(`ServerScriptService/Game/${module}`);
 		this.library = Baton;

@@ -52,6 +52,7 @@ function startServer(cloud: Cloud, kind: Kind) {
 			if (ann.coins < coins) return false;
 			ann.coins -= coins;
 			bob.coins += coins;
+			return true;
 		});
 	/** Returns both players' coins. Throws if the store differs from a profile. */
 	const coins = (): string => {
@@ -135,7 +136,7 @@ export = () => {
 					return pay(50);
 				});
 				cloud.wait(1);
-				expect(`${outcome} ${coins()}`).to.equal("cancelled 0 100");
+				expect(`${outcome} ${coins()}`).to.equal("false 0 100");
 			});
 
 			it("helpers inside a trade are committed or cancelled with it", () => {
@@ -167,7 +168,7 @@ export = () => {
 						}),
 					);
 				for (const isDirect of [false, true])
-					expect(server.run(() => `${offer([100, 100], isDirect)} ${coins()}`)).to.equal("cancelled 100 100");
+					expect(server.run(() => `${offer([100, 100], isDirect)} ${coins()}`)).to.equal("false 100 100");
 				cloud.wait(1);
 				expect(server.run(() => `${offer([30, 30], false)} ${coins()}`)).to.equal("committed 40 160");
 				expect(`${seen.has(200)} ${seen.has(160)}`).to.equal("false true");
@@ -223,7 +224,7 @@ export = () => {
 	});
 
 	describe("Promises", () => {
-		it("a strict edit is kept only if its Promise is resolved", () => {
+		it("an edit is kept only if its Promise is resolved", () => {
 			const { cloud, server, playerData, ServerPromise, coins } = start("charm");
 			const earnWith = (promise: () => unknown) =>
 				server.run(
