@@ -58,7 +58,11 @@ export function withDropIns(guilds: DataDriver<{ readonly bank: number }>): void
 	deposit.run(store.StartSessionAsync("1"), "Guild_1", 5);
 
 	const service = ProfileService.GetProfileStore<Wallet>("Service", { coins: 0 });
-	const hat = stock(service, "Hat", { count: 5, take: (data, price: number) => (data.coins -= price) });
+	const hat = stock(service, "Hat", {
+		count: 5,
+		take: (data, price: number) => (data.coins -= price),
+		give: () => {},
+	});
 	exactly<Stock<Wallet, number>>()(hat);
 	hat.run(service.LoadProfileAsync("1")!, 5);
 }
