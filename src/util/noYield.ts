@@ -1,4 +1,3 @@
-import { Checkpoint } from "./checkpoint";
 import { errorText } from "./errorText";
 
 /** A call that returned. */
@@ -43,37 +42,6 @@ export function isUndoable(): boolean {
 	return undoable !== undefined && undoable === coroutine.running();
 }
 
-/** An earlier state of a draft. */
-export interface Savepoint {
-	readonly tables: Checkpoint;
-	readonly restore: () => void;
-}
-
-/** A draft that a callback keeps open for as long as it runs. */
-export interface Closable {
-	readonly tables: object;
-	/** False once writes to `tables` no longer count. */
-	readonly takesWrites: boolean;
-	/** Records the draft's state. */
-	savepoint(): Savepoint;
-	close(): void;
-}
-
-/** The drafts that running callbacks have open, innermost last. */
-export const openDrafts: Array<Closable> = [];
-
-/**
- * Closes all of {@link openDrafts} but the first `count`. {@link noYield} does so when its callback returns, throws or
- * yields.
- */
-export function closeOpenDrafts(count: number): void {
-	while (openDrafts.size() > count) {
-		// Close it first, since a script timeout can occur between any two calls.
-		openDrafts[openDrafts.size() - 1].close();
-		openDrafts.pop();
-	}
-}
-
 function runEach(): void {
 	// No variable here: while the thread waits, it would keep the last callback's data in memory.
 	for (;;) coroutine.yield(DONE, takeWanted()());
@@ -95,7 +63,6 @@ function takeWanted(): () => unknown {
 export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void, canUndo = false): CallResult<T> {
 	let thread = idle.pop() ?? coroutine.create(runEach);
 	const outer = undoable;
-	const openBefore = openDrafts.size();
 	wanted = callback;
 	undoable = canUndo ? thread : undefined;
 	let [isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
@@ -106,7 +73,6 @@ export function noYield<T>(callback: () => T, cancel?: (thread: thread) => void,
 		[isOk, sign, value] = coroutine.resume(thread) as LuaTuple<[boolean, unknown, unknown]>;
 	}
 	undoable = outer;
-	if (openDrafts.size() > openBefore) closeOpenDrafts(openBefore);
 	if (!isOk) {
 		const traceback = traceOf(thread);
 		const advised = typeIs(sign, "string") ? sign.gsub(`${READONLY}$`, `%0${READONLY_CURE}`)[0] : sign;
