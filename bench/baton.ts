@@ -2,7 +2,7 @@ import { trade } from "../src/transaction/trade";
 import { transaction } from "../src/transaction/transaction";
 import { DataDriver } from "../src/driver/dataDriver";
 import { LocklessProfile } from "../src/lockless/locklessProfile";
-import { Draft } from "../src/session/edits/editing";
+import { Draft } from "../src/editing/draft";
 import { Bag } from "../scenarios/cases/bag";
 import { GameData } from "../scenarios/cases/game";
 import { BatonHost, Host, openBaton } from "../scenarios/cases/host";

@@ -1,10 +1,10 @@
 import { DataDriver, partsOf } from "../driver/dataDriver";
 import { DriverParts } from "../driver/driverParts";
 import { driverOf, DropInDriver, DropInSession, sessionOf } from "../dropIn/forEscrows";
+import { edited } from "../editing/editing";
 import { Role } from "../editing/functionRun";
 import { BatonError } from "../errors";
 import { OpenRequests, requestsIn } from "../record/openRequests";
-import { edited } from "../session/edits/editing";
 import { OpenProfile } from "../session/openProfile";
 import { releasedProfile } from "../session/profileErrors";
 import { Session } from "../session/session";

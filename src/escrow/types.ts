@@ -2,8 +2,8 @@ import { DataDriver } from "../driver/dataDriver";
 import { ServiceProfile, ServiceStore } from "../dropIn/serviceTypes";
 import { StoreOfProfiles, StoreProfile } from "../dropIn/storeTypes";
 import { StepAnswer } from "../editing/answerTypes";
+import { Draft } from "../editing/draft";
 import { Result } from "../result";
-import { Draft } from "../session/edits/editing";
 import { Profile } from "../session/profile";
 
 // Keep this order: otherwise Luau's new type solver infers `T | nil` for a ProfileService store.

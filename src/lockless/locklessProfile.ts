@@ -1,8 +1,9 @@
 import { DeepReadonly } from "../data/deepReadonly";
 import { AnyAnswer } from "../editing/answerTypes";
+import { Draft } from "../editing/draft";
+import { EditPath } from "../editing/editing";
+import { FieldOf, NumberFieldOf } from "../editing/fields";
 import { Result } from "../result";
-import { Draft, EditPath } from "../session/edits/editing";
-import { FieldOf, NumberFieldOf } from "../session/edits/fields";
 import { BatonSignal } from "../util/signal";
 
 /**

@@ -1,11 +1,12 @@
 import { timeoutOf } from "../backend/timeouts";
+import { ProfileName } from "../editing/editedProfile";
 import { BatonError } from "../errors";
 import { err, ok, Result } from "../result";
 import { ConditionVariable } from "../util/threads/conditionVariable";
 import { inOwnThread } from "../util/threads/ownThread";
 import { Waiter } from "../util/waiter";
 import { SessionContext } from "./context";
-import { cancelledRelease, ProfileName, releasedProfile } from "./profileErrors";
+import { cancelledRelease, releasedProfile } from "./profileErrors";
 import { isActive, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writes/writer";
 

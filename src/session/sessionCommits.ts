@@ -1,4 +1,5 @@
 import { DeepReadonly } from "../data/deepReadonly";
+import { ProfileName } from "../editing/editedProfile";
 import { BatonError } from "../errors";
 import { unresolvedTransaction } from "../record/recordErrors";
 import { DecidedTx } from "../record/shape";
@@ -16,7 +17,7 @@ import { Cooldown } from "./commits/cooldown";
 import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
-import { commitCutByShutdown, leftToRedo, ProfileName, releasedDuringCommit, stuckCommit } from "./profileErrors";
+import { commitCutByShutdown, leftToRedo, releasedDuringCommit, stuckCommit } from "./profileErrors";
 import { RedoParticipant } from "./redo/participant";
 import { closedBy, hasEnded, isHeld, isWrittenByTrade, ReservedPhase, SessionEvent, SessionState } from "./state";
 import { SessionWrite } from "./writes/sender";

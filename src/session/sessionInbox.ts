@@ -1,5 +1,6 @@
 import { refillSeconds } from "../backend/readLimiter";
 import { DeepReadonly } from "../data/deepReadonly";
+import { BlindUpdates } from "../editing/blindUpdates";
 import { repairIfTimedOut, running } from "../editing/functionRun";
 import { BatonError } from "../errors";
 import { StoredMessage } from "../record/types";
@@ -10,7 +11,6 @@ import { deferWithFallback } from "../util/threads/defer";
 import { BackOff } from "../util/threads/retry";
 import { SharedCall } from "../util/threads/sharedCall";
 import { SessionContext } from "./context";
-import { BlindUpdates } from "./edits/blindUpdates";
 import { LiveData } from "./liveData";
 import { Mailbox } from "./mailbox";
 import { Profile } from "./profile";

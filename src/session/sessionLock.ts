@@ -1,10 +1,10 @@
+import { ProfileName } from "../editing/editedProfile";
 import { internalsOf } from "../handoff/handoff";
 import { StoredLock } from "../record/types";
 import { ConditionVariable } from "../util/threads/conditionVariable";
 import { HANDOFF } from "../util/timing";
 import { SessionContext } from "./context";
 import { LiveData } from "./liveData";
-import { ProfileName } from "./profileErrors";
 import { isWrittenByTrade, SessionEvent, SessionState } from "./state";
 import { Writer } from "./writes/writer";
 

@@ -16,7 +16,7 @@ export interface ReferencePage {
 const TYPES: ReadonlyArray<string> = [
 	"src/backend/factory#BackendFactory",
 	"src/util/diagnostics/warnings#BatonWarning",
-	"src/session/edits/editing#EditPath",
+	"src/editing/editing#EditPath",
 	"src/driver/erase#ErasureTemplate",
 	"src/escrow/types#EscrowDefinition",
 	"src/escrow/types#EscrowOutcome",
@@ -94,7 +94,7 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 			Functions: [
 				["src/transaction/trade#trade"],
 				["src/transaction/transaction#transaction"],
-				["src/session/edits/editing#editing"],
+				["src/editing/editing#editing"],
 			],
 			"Transaction context": [["src/transaction/context#TransactionContext", "ctx."]],
 			"Transaction options": [["src/transaction/options#TransactionOptions"]],

@@ -1,4 +1,4 @@
--- Lets chaos see whether one of a server's edits is running, through src/editing/openDrafts.ts. Other
+-- Lets chaos see whether one of a server's edits is running, through src/editing/draftStack.ts. Other
 -- libraries have no such list, and no drafts.
 
 export type OpenEdits = { watch: (module: any, exports: any) -> (), isEditing: () -> boolean }
@@ -10,7 +10,7 @@ return function(): OpenEdits
 
 	-- Call this for each module that the server has loaded.
 	function edits.watch(module: any, exports: any)
-		local drafts = module.Name == "openDrafts" and type(exports) == "table" and rawget(exports, "openDrafts")
+		local drafts = module.Name == "draftStack" and type(exports) == "table" and rawget(exports, "openDrafts")
 		if drafts then
 			table.insert(lists, drafts)
 		end

@@ -1,4 +1,5 @@
 import { LARGE_BYTES } from "../../backend/throughput";
+import { ProfileName } from "../../editing/editedProfile";
 import { BatonError } from "../../errors";
 import { unresolvedTransaction } from "../../record/recordErrors";
 import { StoredMessage, StoredRecord } from "../../record/types";
@@ -14,7 +15,7 @@ import { backlogOf } from "../commits/backlog";
 import { SessionContext } from "../context";
 import { LiveData } from "../liveData";
 import { Mailbox } from "../mailbox";
-import { failingWrite, incompleteRelease, ProfileName, releaseOutcomeUnknown, supersededSave } from "../profileErrors";
+import { failingWrite, incompleteRelease, releaseOutcomeUnknown, supersededSave } from "../profileErrors";
 import { RedoParticipant } from "../redo/participant";
 import { dueWrite, hasEnded, isActive, SessionEvent, SessionState, WriteKind } from "../state";
 import { AutosaveTarget } from "./autosave";

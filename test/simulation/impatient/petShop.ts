@@ -5,7 +5,7 @@ import { LocklessProfile } from "../../../src/lockless/locklessProfile";
 import { Message } from "../../../src/message/message";
 import { receipts } from "../../../src/receipts/receipts";
 import { Result } from "../../../src/result";
-import { editing } from "../../../src/session/edits/editing";
+import { editing } from "../../../src/editing/editing";
 import { Profile } from "../../../src/session/profile";
 import { Transactable } from "../../../src/transaction/context";
 import { TransactionOutcome } from "../../../src/transaction/options";

@@ -4,7 +4,7 @@ import { SeededRandom } from "../../../kit/cloud/random";
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { DataDriver } from "../../../src/driver/dataDriver";
-import { editing } from "../../../src/session/edits/editing";
+import { editing } from "../../../src/editing/editing";
 import { Profile } from "../../../src/session/profile";
 import { trade } from "../../../src/transaction/trade";
 import { CommitSpan } from "../judge/commitSpans";

@@ -1,6 +1,6 @@
 import { create } from "../../../src/dropIn/profileStore";
-import { unownedDraft } from "../../../src/session/edits/editing";
-import { openDrafts } from "../../../src/editing/openDrafts";
+import { unownedDraft } from "../../../src/editing/editing";
+import { openDrafts } from "../../../src/editing/draftStack";
 import { expectText, same, thrownBy } from "../assertions";
 import { COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, Ways, withScene } from "./scene";
 

@@ -1,29 +1,18 @@
-import { DeepReadonly } from "../../data/deepReadonly";
-import { FIRST_INDEX } from "../../data/firstIndex";
-import {
-	answerOf,
-	callGame,
-	cancelRun,
-	checkCommitResult,
-	checkEditResult,
-	draftAnswerOf,
-	DraftResult,
-} from "../../editing/answers";
-import { AnyAnswer, NotAlwaysFalse, NotFalseByAccident } from "../../editing/answerTypes";
-import { Draft } from "../../editing/draft";
-import { draftAlong, draftOf, fold, Sources, tryFold } from "../../editing/fold";
-import { currentRun, running } from "../../editing/functionRun";
-import { Closable, closeOpenDrafts, openDrafts, Savepoint } from "../../editing/openDrafts";
-import { Platform } from "../../platform/platform";
-import { checkDot } from "../../util/callStyle";
-import { Checkpoint } from "../../util/checkpoint";
-import { warnOnce } from "../../util/diagnostics/warnings";
-import { attributeTo, gameLine } from "../../util/gameLine";
-import { unlistedEditsOf } from "../unlistedEdits";
+import { DeepReadonly } from "../data/deepReadonly";
+import { FIRST_INDEX } from "../data/firstIndex";
+import { Platform } from "../platform/platform";
+import { checkDot } from "../util/callStyle";
+import { Checkpoint } from "../util/checkpoint";
+import { warnOnce } from "../util/diagnostics/warnings";
+import { attributeTo, gameLine } from "../util/gameLine";
+import { answerOf, callGame, cancelRun, checkEditResult, draftAnswerOf, DraftResult } from "./answers";
+import { AnyAnswer, NotAlwaysFalse, NotFalseByAccident } from "./answerTypes";
+import { Draft } from "./draft";
+import { Closable, closeOpenDrafts, openDrafts, Savepoint } from "./draftStack";
 import { editTimeOf } from "./editTime";
+import { draftAlong, draftOf, Sources, tryFold } from "./fold";
+import { running } from "./functionRun";
 import { reportLostWrites } from "./lostWrites";
-
-export type { Draft };
 
 /**
  * A path of field names and array indexes, from the outside in. An edit with a path copies only the top table and the
@@ -75,7 +64,8 @@ function keysOf(path: unknown): Array<defined> | undefined {
 	return keys;
 }
 
-function draftFor({ keys }: Edit, data: object, sources: Sources): object {
+/** Returns a draft of `data` that is writable wherever `edit` may write. */
+export function draftFor({ keys }: Edit, data: object, sources: Sources): object {
 	return keys === undefined ? draftOf(data, sources) : draftAlong(data, keys, sources);
 }
 
@@ -186,38 +176,9 @@ export function changedBy(change: Callback, data: object, owner: DraftOwner | un
 	return { data: changed, isConfirmed: answer === true };
 }
 
-/**
- * Runs the function of a trade or of `driver.transaction` on the data of `all` profiles, whose `owners` are in the same
- * order. Returns the new data of each, or false if it has said no. If {@link editing} created the function, it gets
- * drafts. Otherwise its result is not validated. Call this as the function of the commit.
- */
-export function changedTogether(
-	kind: "trade" | "transaction",
-	change: Callback,
-	all: ReadonlyArray<object>,
-	owners: ReadonlyArray<DraftOwner>,
-): unknown {
-	const edit = wrapped.get(change);
-	const call = (by: Callback, data: ReadonlyArray<object>): unknown => {
-		const returned = kind === "trade" ? callGame(by, data[0], data[1]) : callGame(by, data);
-		return answerOf(returned) === false ? false : returned;
-	};
-	if (edit === undefined) return call(change, all);
-	const sources: Sources = new Map();
-	const drafts = all.map((data) => draftFor(edit, data, sources));
-	const openBefore = openDrafts.size();
-	owners.forEach((owner, index) => owner.openDraft(drafts[index], all[index], sources));
-	const returned = call(edit.change, drafts);
-	closeOpenDrafts(openBefore);
-	if (returned === false) return false;
-	const run = currentRun();
-	reportLostWrites(run, drafts);
-	const after = all.map((data, index) => fold(drafts[index], data, sources));
-	const changed = after.filter((data, index) => data !== all[index]).size();
-	unlistedEditsOf(run.platform)!.onReturn((others) =>
-		checkCommitResult(run, returned, { changed: changed + (others ? 1 : 0), needed: kind === "trade" ? 2 : 1 }),
-	);
-	return after;
+/** Returns the edit that `change` wraps, if {@link editing} created it. */
+export function editOf(change: Callback): Edit | undefined {
+	return wrapped.get(change);
 }
 
 /** Returns true if {@link editing} created `change` without a path, so that it copies all of its argument. */

@@ -1,8 +1,8 @@
-import { FunctionRun, running } from "../../editing/functionRun";
-import { Platform } from "../../platform/platform";
-import { logWarning, warnOnce } from "../../util/diagnostics/warnings";
-import { gameLine } from "../../util/gameLine";
-import { perPlatform } from "../../util/perPlatform";
+import { Platform } from "../platform/platform";
+import { logWarning, warnOnce } from "../util/diagnostics/warnings";
+import { gameLine } from "../util/gameLine";
+import { perPlatform } from "../util/perPlatform";
+import { FunctionRun, running } from "./functionRun";
 
 /** Studio warns if a single edit without a path takes longer than this many seconds. */
 const SLOW_SECONDS = 0.001;

@@ -1,10 +1,10 @@
-import { pathSegment } from "../../data/check/unstorable";
-import { FunctionRun, running } from "../../editing/functionRun";
-import { openDrafts } from "../../editing/openDrafts";
-import { addReachable, Checkpoint } from "../../util/checkpoint";
-import { gameLine } from "../../util/gameLine";
-import { sameData } from "../../util/sameData";
-import { ProfileName } from "../profileErrors";
+import { pathSegment } from "../data/check/unstorable";
+import { addReachable, Checkpoint } from "../util/checkpoint";
+import { gameLine } from "../util/gameLine";
+import { sameData } from "../util/sameData";
+import { openDrafts } from "./draftStack";
+import { ProfileName } from "./editedProfile";
+import { FunctionRun, running } from "./functionRun";
 
 // A nested call can replace a table that the outer function still holds. A later write to that table, or to one inside
 // it, is a *lost write*: it changes no profile. Nothing here yields.

@@ -1,8 +1,8 @@
-import { copyBuffer } from "../../data/bytes";
-import { pathSegment, unstorable } from "../../data/check/unstorable";
-import { fold } from "../../editing/fold";
-import { DataGate } from "../../record/dataGate";
-import { Err, err } from "../../result";
+import { copyBuffer } from "../data/bytes";
+import { pathSegment, unstorable } from "../data/check/unstorable";
+import { Err, err } from "../result";
+import { EditGate } from "./editedProfile";
+import { fold } from "./fold";
 import { noteStored } from "./lostWrites";
 
 // The methods of `Profile` that use these types infer the data type from `this`. Using the interface's own `T` would
@@ -37,11 +37,7 @@ export class FieldChange {
 	}
 
 	/** Returns and reports an error if the field is unknown in `data`, or has another type. */
-	public refusal(
-		gate: Pick<DataGate<object>, "defaults" | "refusal" | "refusals">,
-		key: string,
-		data: object,
-	): Err | undefined {
+	public refusal(gate: EditGate, key: string, data: object): Err | undefined {
 		const problem = this.problemWith(data as Fields, gate.defaults as Fields);
 		if (problem === undefined) return undefined;
 		const path = `data${pathSegment(this.field)}`;

@@ -1,9 +1,9 @@
-import { pathSegment } from "../../data/check/unstorable";
-import { Platform } from "../../platform/platform";
-import { warnOnce } from "../../util/diagnostics/warnings";
-import { gameLine } from "../../util/gameLine";
-import { sameData } from "../../util/sameData";
-import { ProfileName } from "../profileErrors";
+import { pathSegment } from "../data/check/unstorable";
+import { Platform } from "../platform/platform";
+import { warnOnce } from "../util/diagnostics/warnings";
+import { gameLine } from "../util/gameLine";
+import { sameData } from "../util/sameData";
+import { ProfileName } from "./editedProfile";
 
 type Fields = ReadonlyMap<defined, unknown>;
 

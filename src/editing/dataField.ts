@@ -1,6 +1,6 @@
-import { Platform } from "../../platform/platform";
-import { warnOnce } from "../../util/diagnostics/warnings";
-import { ProfileName } from "../profileErrors";
+import { Platform } from "../platform/platform";
+import { warnOnce } from "../util/diagnostics/warnings";
+import { ProfileName } from "./editedProfile";
 
 /** What to write instead of the members of ProfileStore's profiles. */
 const CURES = new Map<unknown, string>([

@@ -1,33 +1,32 @@
-import { callGame, checkEditResult } from "../../editing/answers";
-import { applyToDraft, pairTables } from "../../editing/applyToDraft";
-import { writableCopy } from "../../editing/copies";
-import { fold, Sources, tryFold } from "../../editing/fold";
-import { currentRun, findRun, FunctionRun, hasSucceeded, runFunction, running } from "../../editing/functionRun";
-import { Closable, openDrafts, Savepoint } from "../../editing/openDrafts";
-import { deliverPending } from "../../editing/pendingEvents";
-import { resultOf } from "../../editing/promises";
-import { copyInserted, thawAll, thawAlong } from "../../editing/thaw";
-import { Platform } from "../../platform/platform";
-import { DataGate } from "../../record/dataGate";
-import { err, ok, Result } from "../../result";
-import { Checkpoint } from "../../util/checkpoint";
-import { gameLine } from "../../util/gameLine";
-import { isUndoable, noYield, valueOf } from "../../util/noYield";
-import { sameData } from "../../util/sameData";
-import { ProfileName } from "../profileErrors";
+import { Platform } from "../platform/platform";
+import { err, ok, Result } from "../result";
+import { Checkpoint } from "../util/checkpoint";
+import { gameLine } from "../util/gameLine";
+import { isUndoable, noYield, valueOf } from "../util/noYield";
+import { sameData } from "../util/sameData";
+import { callGame, checkEditResult } from "./answers";
+import { applyToDraft, pairTables } from "./applyToDraft";
 import { BlindUpdates, isBlind } from "./blindUpdates";
+import { writableCopy } from "./copies";
 import { DataField } from "./dataField";
+import { Closable, openDrafts, Savepoint } from "./draftStack";
+import { EditGate, ProfileName } from "./editedProfile";
 import { Edit, StagedData } from "./editing";
 import { editTimeOf } from "./editTime";
 import { FieldChange } from "./fields";
+import { fold, Sources, tryFold } from "./fold";
+import { currentRun, findRun, FunctionRun, hasSucceeded, runFunction, running } from "./functionRun";
 import { DraftRun, noteStored, reportReverted, unwatchReplaced, watchReplaced } from "./lostWrites";
+import { deliverPending } from "./pendingEvents";
+import { resultOf } from "./promises";
+import { copyInserted, thawAll, thawAlong } from "./thaw";
 
 type Table = Map<defined, unknown>;
 
 /** What an {@link OpenDraft} needs from its profile. */
 export interface DraftHost {
 	readonly name: ProfileName;
-	readonly gate: Pick<DataGate<object>, "preview" | "refusal" | "refusals" | "defaults">;
+	readonly gate: EditGate;
 	/** The value of `profile.data` without any draft. */
 	readonly shown: DataField<object>;
 	readonly blindUpdates: BlindUpdates;
