@@ -31,7 +31,8 @@ export interface Trader {
 /**
  * The reason why `TradeAsync` did not store its change. The tables are rolled back, except after `unfinished`, which
  * means that a lock was lost or the server closed. The changed profiles' sessions have then ended, and their next loads
- * find all of the change or none. `unstorable` also means that the function removed a field that `Reconcile` would restore.
+ * find all of the change or none. `unstorable` also means that the function removed a field that `Reconcile` would
+ * restore.
  */
 export type TradeProblem = "cancelled" | "busy" | "ended" | "too_large" | "unstorable" | "unfinished";
 

@@ -1,5 +1,5 @@
-// A one-line function such as `(data, on) => (data.banned = on)` can return false by accident. A product, message, `give`
-// or `refund` would then be retried for ever, so their types reject it.
+// A one-line function such as `(data, on) => (data.banned = on)` can return false by accident. A product, message,
+// `give` or `refund` would then be retried for ever, so their types reject it.
 
 /** Any return value. Unlike `unknown`, as a constraint it keeps TypeScript from widening `true` to `boolean`. */
 // eslint-disable-next-line roblox-ts/no-null -- `unknown` is assignable only to a union with null

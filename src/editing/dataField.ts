@@ -15,8 +15,9 @@ export interface DataField<D> {
 
 /**
  * Adds the field `data` to a new profile, and returns the table that holds it. That is the profile's `__index` table,
- * so that assigning `profile.data` fires `__newindex`, which throws. The first read of `profile.Data` or `profile.Save`,
- * ProfileStore's spellings, warns. It returns nil, since code for both libraries uses `profile.Data or profile.data`.
+ * so that assigning `profile.data` fires `__newindex`, which throws. The first read of `profile.Data` or
+ * `profile.Save`, ProfileStore's spellings, warns. It returns nil, since code for both libraries uses `profile.Data or
+ * profile.data`.
  */
 export function dataFieldOf<D>(profile: object, subject: ProfileName, data: D, platform: Platform): DataField<D> {
 	const ownClass = getmetatable(profile) as Record<string, unknown>;

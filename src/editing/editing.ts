@@ -162,8 +162,8 @@ export interface OwedChange {
 }
 
 /**
- * Runs the function of a message or product, and cancels the run if it says no. If {@link editing} created the function,
- * it gets a draft, as in {@link edited}.
+ * Runs the function of a message or product, and cancels the run if it says no. If {@link editing} created the
+ * function, it gets a draft, as in {@link edited}.
  */
 export function changedBy(change: Callback, data: object, owner: DraftOwner | undefined, second: unknown): OwedChange {
 	const edit = wrapped.get(change);

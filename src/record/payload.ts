@@ -137,8 +137,8 @@ export function carriedIn(payload: object): Carried | undefined {
 }
 
 /**
- * Returns the game's array if `payload` is {@link Wrapped}, and undefined otherwise. Only the array is stored, never the
- * wrapper. Pure.
+ * Returns the game's array if `payload` is {@link Wrapped}, and undefined otherwise. Only the array is stored, never
+ * the wrapper. Pure.
  */
 export function listIn(payload: object): object | undefined {
 	const { CKCarried } = payload as Wrapped;

@@ -50,8 +50,8 @@ export class SessionInbox<T extends object> {
 	) {}
 
 	/**
-	 * Applies the messages that the load has found. Those that fail are tried once more in the next frame, when the game
-	 * has the profile, since their functions may look for it. Does not yield.
+	 * Applies the messages that the load has found. Those that fail are tried once more in the next frame, when the
+	 * game has the profile, since their functions may look for it. Does not yield.
 	 */
 	public start(): void {
 		this.deliver();

@@ -117,7 +117,9 @@ export class Roster {
 		return math.floor((spills.now() ?? spills.platform.time()) + seconds);
 	}
 
-	/** Runs `body` with a timeout. `key` is the one that it writes, or empty for a read. Returns undefined if it fails. */
+	/**
+	 * Runs `body` with a timeout. `key` is the one that it writes, or empty for a read. Returns undefined if it fails.
+	 */
 	private call<R>(key: string, body: (roster: OrderedStore) => R, waiting: Waiting = "caller"): R | undefined {
 		const { spills } = this;
 		const send = (): Result<R> => ok(body(spills.platform.dataStores.GetOrderedDataStore(ROSTER_NAME)));

@@ -6,8 +6,8 @@ import { fromRoot } from "../lib/root.ts";
 import { checkPlaceSize } from "./openCloud.ts";
 
 /**
- * Builds the place that `test:cloud` uploads, and returns its path. To fit Roblox's upload limit, it is binary. Throws if
- * it is still too large.
+ * Builds the place that `test:cloud` uploads, and returns its path. To fit Roblox's upload limit, it is binary. Throws
+ * if it is still too large.
  */
 export async function makeUploadPlace(): Promise<string> {
 	await requireLastRelease("This command");

@@ -62,7 +62,8 @@ export async function compileBuildOf(commit: string, folder: string, output: str
 		copyFolder(fromRoot(path), join(folder, path));
 	}
 	const include = SOURCES.filter((path) => existsSync(join(folder, path)));
-	// The output mirrors the roots' common parent. With `include` among them that is the top folder, even for `src` alone.
+	// The output mirrors the roots' common parent. With `include` among them that is the top folder, even for `src`
+	// alone.
 	const roots = { rootDir: null, rootDirs: [...include, "include"] };
 	const settings = join(folder, "tsconfig.luau.json");
 	const compilerOptions = { ...roots, ...ONLY_LUAU };

@@ -83,7 +83,8 @@ export = () => {
 				}
 				cloud.wait(30);
 				if (!ann.isPlaying()) ann.join(second);
-				// The page allows an old score for two minutes after midnight, and the first look below comes 81 s after it.
+				// The page allows an old score for two minutes after midnight, and the first look below comes 81 s
+				// after it.
 				if (night === "crashes") cloud.wait(39);
 				const bestOf = (weeksAgo: 0 | 1) => second.run(() => winners.top(1, weeksAgo).unwrap()[0]?.value ?? 0);
 				for (const _ of $range(1, 10)) {

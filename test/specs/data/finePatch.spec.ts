@@ -20,7 +20,10 @@ function isForm1(patch: Patch | undefined): boolean {
 }
 
 export = () => {
-	/** Applies the patch to each base as a store returns both, with today's code and the last release's. Returns its size. */
+	/**
+	 * Applies the patch to each base as a store returns both, with today's code and the last release's. Returns its
+	 * size.
+	 */
 	function check(now: defined, bases: ReadonlyArray<defined>, patch = patchOf(now, bases)): number {
 		const old = releasedModule("src", "data", "diff", "patch") as {
 			patched: typeof patched;

@@ -2,8 +2,8 @@ import { decodeJson, encodeJson } from "../../../kit/cloud/json";
 import { textOf } from "../assertions";
 import { Contents, Entry, idOf } from "./contents";
 
-// A fixture is a file of JSON lines. An object starts a recording. Each array below it is an entry that differs from the
-// previous recording, or has no value if that key is gone. So the crashes of a commit read as a list of its writes.
+// A fixture is a file of JSON lines. An object starts a recording. Each array below it is an entry that differs from
+// the previous recording, or has no value if that key is gone. So the crashes of a commit read as a list of its writes.
 
 /** What the stores held after an event, and what a new server must get from them. */
 export interface Recording extends Contents {

@@ -50,8 +50,9 @@ interface Commit extends Pick<Scene, "name" | "since"> {
 }
 
 /**
- * Returns a scene that crashes after each DataStore write of a commit in turn, and once after the last. What must load is
- * what the recording build recovers itself, which must be no commit up to some write, and the whole commit from then on.
+ * Returns a scene that crashes after each DataStore write of a commit in turn, and once after the last. What must load
+ * is what the recording build recovers itself, which must be no commit up to some write, and the whole commit from then
+ * on.
  */
 export function atEachWrite({ name, since, prepare, read, outcomes: [absent, whole] }: Commit): Scene {
 	const record = (build: Build): ReadonlyArray<Recording> => {

@@ -152,7 +152,8 @@ export const LOGS: ReadonlyArray<Scene> = [
 		},
 	},
 	{
-		// Nobody rejoins, so a sweep must find the log: by listing keys in format 3, and on the roster from format 4 on.
+		// Nobody rejoins, so a sweep must find the log: by listing keys in format 3, and on the roster from format 4
+		// on.
 		name: "abandoned-log",
 		since: 3,
 		record: (build) => [
