@@ -240,8 +240,7 @@ export const KINDS: Record<string, Kind> = {
 	},
 	"ctx.edit": {
 		can: ["helper"],
-		call: (stage) =>
-			stage.run(() => toldBy(transaction([stage.ann], (ctx) => ctx.edit(stage.ann, stage.act as Callback)))),
+		call: (stage) => stage.run(() => toldBy(transaction([stage.ann], (ctx) => ctx.edit(stage.ann, stage.act)))),
 		told: (meaning, { rejected }) =>
 			meaning === "failure" || meaning === "copy"
 				? "throws"
