@@ -65,10 +65,7 @@ export function draftAnswerOf({ by, returned, before, after }: DraftResult): boo
 }
 
 function declinedBy(by: Callback): string {
-	return (
-		`Baton: the function at ${gameLine(by)} returned false or another failure, so nothing changed. To keep its ` +
-		"changes, return nothing. In TypeScript, put braces around a body that is only an assignment"
-	);
+	return `Baton: the function at ${gameLine(by)} returned false or another failure, so nothing changed`;
 }
 
 /** Fails the innermost run with `cancelled`, because its function `by` has said no. Throws if there is no run. */
@@ -87,7 +84,12 @@ export function checkEditResult(result: DraftResult): void {
 	const { run } = running;
 	// A rejected edit is probably why the function has said no, and its error is the better one.
 	const isUnexplained = run !== false && run.rejection === undefined;
-	if (isUnexplained && (!sameData(before, after) || hasEditedOthers(run))) error(declinedBy(by), 0);
+	if (isUnexplained && (!sameData(before, after) || hasEditedOthers(run)))
+		error(
+			`${declinedBy(by)}. It had already written, so check before you write. If a one-line function returns ` +
+				"false by accident, put braces around its body",
+			0,
+		);
 	cancelRun(by);
 }
 

@@ -82,6 +82,8 @@ export class FieldChange {
 		const fallback = defaults.get(field);
 		const fits = value === undefined ? defaults.isEmpty() : fallback === false || type(fallback) === type(value);
 		if (what === "profile.set" && fits) return undefined;
+		if (value === undefined && fallback !== undefined)
+			return "has a default, so it cannot be nil. Set an empty value";
 		return what === "profile.set"
 			? `is a ${typeOf(model)}, not ${typeOf(value)}. Convert the value, or use edit if the type is meant to change`
 			: `is a ${typeOf(model)}, so nothing can be added to it`;

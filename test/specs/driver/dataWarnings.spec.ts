@@ -30,7 +30,7 @@ export = () => {
 			]);
 			same(heard.size(), 2, heard.join("\n"));
 			expect(heard[0].find("data.coins", 1, true)[0]).to.be.ok();
-			expect(heard[1].find('is a "return" missing?', 1, true)[0]).to.be.ok();
+			expect(heard[1].find('a "return" may be missing', 1, true)[0]).to.be.ok();
 		});
 
 		it("causes at most 20 warnings, however many different mistakes there are", () => {

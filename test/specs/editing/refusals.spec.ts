@@ -278,6 +278,21 @@ export = () => {
 				same(`${ann.data.gems} ${lobby.coins("Guild")}`, "41 2", "the gems and the guild's coins");
 			}));
 
+		it("of an unfetched key throws if it writes to a draft around it, which would duplicate the item", () =>
+			withAnn({}, (lobby) => {
+				const ann = lobby.load();
+				const guild = lobby.run(() => lobby.driver.lockless("Guild").unwrap());
+				const deposit = (mine: Data): unknown => guild.edit((bank) => bank.pets.push(mine.pets.pop()!));
+				const count = (mine: Data): unknown => [mine.coins--, guild.edit((bank) => bank.coins++)][0];
+				lobby.run(() => {
+					thrownBy(() => ann.edit(deposit), "changes another profile");
+					ann.edit(count).unwrap();
+				});
+				lobby.save(guild).unwrap();
+				same(textOf(lobby.record("Guild")!.Data), textOf({ ...defaults, coins: 1 }), "the guild");
+				same(textOf(ann.data), textOf({ ...ANN, coins: 99 }), "the player");
+			}));
+
 		it("that cancels only on the stored data is reported by the save", () =>
 			withAnn({}, (lobby) => {
 				const guild = lobby.run(() => lobby.driver.lockless(KEY).unwrap());

@@ -269,7 +269,7 @@ export = () => {
 							market.a.update((data) => data);
 							return false;
 						}),
-					"inside the function of a trade or transaction",
+					"inside the function of a trade, transaction or product",
 				);
 				let inner: Result<TransactionOutcome> | undefined;
 				const outer = market.pay(undefined, () => {
