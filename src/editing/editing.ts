@@ -12,7 +12,7 @@ import { Closable, closeOpenDrafts, openDrafts, Savepoint } from "./draftStack";
 import { editTimeOf } from "./editTime";
 import { draftAlong, draftOf, Sources, tryFold } from "./fold";
 import { running } from "./functionRun";
-import { reportLostWrites } from "./lostWrites";
+import { checkLostWrites } from "./lostWrites";
 
 /**
  * A path of field names and array indexes, from the outside in. An edit with a path copies only the top table and the
@@ -96,7 +96,7 @@ export function edited<D>(edit: Edit, data: D, call: EditCall): D {
 	const [after] = tryFold(draft, before, sources);
 	// An arrow function often returns a number, which never means anything.
 	if (returned !== undefined && !typeIs(returned, "number")) call.onResult?.({ by, returned, before, after });
-	if (run !== false && (run.hasNestedCalls || openBefore > 0)) reportLostWrites(run, draft);
+	if (run !== false && (run.hasNestedCalls || openBefore > 0)) checkLostWrites(run, draft);
 	return after as D;
 }
 

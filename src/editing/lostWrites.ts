@@ -55,8 +55,8 @@ export function noteStored(value: unknown): void {
 	}
 }
 
-/** Reports the lost writes of the function of `run`, which has returned and leaves `drafts` to be stored. */
-export function reportLostWrites(run: DraftRun, drafts: object): void {
+/** Throws if the function of `run`, which has returned and leaves `drafts` to be stored, has made a lost write. */
+export function checkLostWrites(run: DraftRun, drafts: object): void {
 	noteStored(drafts);
 	if (run.replaced === undefined) return;
 	for (const outer of openDrafts) noteStored(outer.tables);
@@ -81,12 +81,8 @@ interface BlindUpdate {
 	readonly hasRead?: boolean;
 }
 
-/** Reports if the update of `run` reverts other nested calls. */
-export function reportReverted(
-	run: FunctionRun,
-	name: ProfileName,
-	{ old, before, after, hasRead }: BlindUpdate,
-): void {
+/** Throws if the update of `run` reverts other nested calls. */
+export function checkReverted(run: FunctionRun, name: ProfileName, { old, before, after, hasRead }: BlindUpdate): void {
 	for (const [field] of [...(old as Fields), ...(before as Fields)]) {
 		const isAsOld = (data: object): boolean => sameData((data as Fields).get(field), (old as Fields).get(field));
 		if (isAsOld(before) || !isAsOld(after)) continue;

@@ -16,7 +16,7 @@ import { editTimeOf } from "./editTime";
 import { FieldChange } from "./fields";
 import { fold, Sources, tryFold } from "./fold";
 import { currentRun, findRun, FunctionRun, hasSucceeded, runFunction, running } from "./functionRun";
-import { DraftRun, noteStored, reportReverted, unwatchReplaced, watchReplaced } from "./lostWrites";
+import { DraftRun, noteStored, checkReverted, unwatchReplaced, watchReplaced } from "./lostWrites";
 import { deliverPending } from "./pendingEvents";
 import { resultOf } from "./promises";
 import { copyInserted, thawAll, thawAlong } from "./thaw";
@@ -245,7 +245,7 @@ export class OpenDraft implements Closable {
 	/** Reports what a nested `update` without parameters overwrites by replacing `before` with `after`. */
 	private checkBlindUpdate(run: FunctionRun, before: object, after: object): void {
 		const { name, shown, blindUpdates } = this.host;
-		reportReverted(run, name, { old: this.blindResult ?? shown.data, before, after, hasRead: this.hasRead });
+		checkReverted(run, name, { old: this.blindResult ?? shown.data, before, after, hasRead: this.hasRead });
 		this.blindResult = after;
 		// The earlier nested calls of a commit or message are a part of its change.
 		blindUpdates.isOutdated ||= findRun(run, ({ role }) => role !== "edit") !== undefined;

@@ -27,6 +27,7 @@ export class Mailbox<T extends object> {
 	private readonly done: Set<string>;
 	/** The processed messages whose function failed, oldest first. */
 	private refused: ReadonlyArray<StoredMessage> = [];
+	private hasRetried = false;
 	/** The ids of the messages that are being applied. They stay after a script timeout, so that it does not recur. */
 	private readonly begun = new Set<string>();
 
@@ -59,7 +60,7 @@ export class Mailbox<T extends object> {
 		this.waiting = [];
 		if (fresh.isEmpty()) return undefined;
 		for (const { Id } of fresh) this.begun.add(Id);
-		const { data, taken, refused } = this.rules.deliver(this.key, current, fresh, recipient);
+		const { data, taken, refused } = this.rules.deliver(this.key, current, fresh, recipient, this.hasRetried);
 		for (const { Id } of fresh) this.begun.delete(Id);
 		for (const { Id } of [...taken, ...refused]) this.done.add(Id);
 		this.refused = [...this.refused, ...refused];
@@ -78,6 +79,7 @@ export class Mailbox<T extends object> {
 		for (const id of ids) this.done.delete(id);
 		this.waiting = [...this.refused, ...this.waiting.filter(({ Id }) => !ids.has(Id))];
 		this.refused = [];
+		this.hasRetried = true;
 	}
 
 	/**

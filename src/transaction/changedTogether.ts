@@ -3,7 +3,7 @@ import { closeOpenDrafts, openDrafts } from "../editing/draftStack";
 import { draftFor, DraftOwner, editOf } from "../editing/editing";
 import { fold, Sources } from "../editing/fold";
 import { currentRun } from "../editing/functionRun";
-import { reportLostWrites } from "../editing/lostWrites";
+import { checkLostWrites } from "../editing/lostWrites";
 import { unlistedEditsOf } from "../session/unlistedEdits";
 
 /**
@@ -31,7 +31,7 @@ export function changedTogether(
 	closeOpenDrafts(openBefore);
 	if (returned === false) return false;
 	const run = currentRun();
-	reportLostWrites(run, drafts);
+	checkLostWrites(run, drafts);
 	const after = all.map((data, index) => fold(drafts[index], data, sources));
 	const changed = after.filter((data, index) => data !== all[index]).size();
 	unlistedEditsOf(run.platform)!.onReturn((others) =>

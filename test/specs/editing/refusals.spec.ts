@@ -170,6 +170,30 @@ export = () => {
 	});
 
 	describe("a message that looks for its offline recipient", () => {
+		/** Defines a message that sets the coins, and looks for the profile to show a notice if they are 0. */
+		const setCoinsOf = ({ driver }: Game<Data>) =>
+			driver.message<number>("setCoins", (data, coins) => {
+				if (coins === 0) driver.get(USER);
+				return { ...data, coins };
+			});
+
+		it("is not overtaken by a later one", () =>
+			withAnn({}, (lobby) => {
+				const setCoins = setCoinsOf(lobby);
+				for (const coins of [0, 5]) lobby.run(() => setCoins.send(USER, coins)).unwrap();
+				const { profile } = lobby.attach().join();
+				lobby.world.wait(1);
+				lobby.save(profile).unwrap();
+				same(`${lobby.coins()} ${lobby.record()!.Meta.Inbox}`, "5 nil", "the coins and the inbox");
+			}));
+
+		it("can still repair a record that fails check", () =>
+			withAnn({ check: (data) => (data as Data).coins < 100 }, (lobby) => {
+				const setCoins = setCoinsOf(lobby);
+				lobby.run(() => setCoins.send(USER, 0)).unwrap();
+				same(lobby.attach().join().profile.data.coins, 0, "the coins");
+			}));
+
 		for (const how of ["get", "profileOf"]) {
 			it(`with ${how} arrives once, at the next join`, () =>
 				withAnn({}, (lobby) => {
