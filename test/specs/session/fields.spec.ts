@@ -68,7 +68,7 @@ export = () => {
 				[profile.set("titel", "King"), "data.titel", "is not a top-level field"],
 				[profile.increment("title", 1), "data.title", "is a string, so nothing can be added"],
 				[profile.set("coins", "many"), "data.coins", "is a number, not string"],
-				[profile.set("coins"), "data.coins", "is a number, not nil"],
+				[profile.set("coins"), "data.coins", "has a default, so it cannot be nil"],
 				[profile.increment("coins", 0 / 0), "data.coins", "NaN"],
 				[profile.set("pets", [() => {}]), "data.pets", "function"],
 			] as const;
