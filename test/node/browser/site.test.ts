@@ -124,7 +124,8 @@ test("the playground links back to the manual", async () => {
 
 test("a pair of samples is shown as tabs", async () => {
 	await page.goto(`${site.url}trades.html`);
-	assert.deepEqual(await page.locator(".vp-code-group label").allTextContents(), ["TypeScript", "Luau"]);
+	const tabs = page.locator(".vp-code-group").first().locator("label");
+	assert.deepEqual(await tabs.allTextContents(), ["TypeScript", "Luau"]);
 });
 
 test("choosing a language does not scroll away from the clicked sample", async () => {
