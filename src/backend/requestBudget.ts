@@ -103,12 +103,7 @@ export class RequestBudget {
 
 	/** Returns true if a request would have to wait in Roblox's queue. Does not yield. */
 	public isEmpty(): boolean {
-		return this.isBelow(1);
-	}
-
-	/** Returns true if fewer than `requests` updates can be sent now. Does not yield. */
-	public isBelow(requests: number): boolean {
-		return (this.reported() ?? math.huge) < requests;
+		return (this.reported() ?? math.huge) < 1;
 	}
 
 	/** Like {@link isEmpty}, for writes of OrderedDataStores. */

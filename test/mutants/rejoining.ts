@@ -1,11 +1,23 @@
 import { StoredRecord } from "../../src/record/types";
+import { Sender } from "../../src/session/writes/sender";
+import { WriteQueue } from "../../src/session/writes/writeQueue";
 import { RuleMutant } from "./mutant";
-import { all, changeTransforms, isRecord, onPlatforms, onStores, replace, seesRecord, writesRecord } from "./seam";
+import {
+	all,
+	changeTransforms,
+	classOf,
+	isRecord,
+	onPlatforms,
+	onStores,
+	replace,
+	seesRecord,
+	writesRecord,
+} from "./seam";
 
 /** Seconds from a failed write to the next of its key. */
 const PAUSE_SECONDS = 5;
 
-/** Rules 4.1 to 4.6: rejoins on the same server, adoption, and requests of other servers. */
+/** Rules 4.1 to 4.7: rejoins on the same server, adoption, and requests of other servers. */
 export const rejoining: ReadonlyArray<RuleMutant> = [
 	{
 		name: "nothing cuts the pause after a failed write short",
@@ -92,5 +104,23 @@ export const rejoining: ReadonlyArray<RuleMutant> = [
 				return $tuple(value, info);
 			});
 		}),
+	},
+	{
+		name: "a rejoin continues unsaved although its release may be stored",
+		rules: ["4.2"],
+		breaks: (load) =>
+			replace(classOf<Sender>(load, "src/session/writes/sender", "Sender"), "mayHaveReleased", () => () => false),
+	},
+	{
+		name: "a release's late response is ignored",
+		rules: ["4.7"],
+		scriptedOnly: "it only causes more requests",
+		breaks: (load) =>
+			replace(
+				classOf<WriteQueue>(load, "src/session/writes/writeQueue", "WriteQueue"),
+				"send",
+				(send) => (queue, store, key, waiting, transform, operation) =>
+					send(queue, store, key, waiting, transform, operation),
+			),
 	},
 ];

@@ -25,6 +25,11 @@ export const USER = 7;
 export const KEY = "Player_7";
 /** The seconds of heartbeats after which a new server may conclude that another one has crashed. */
 export const SETTLE_SECONDS = 20;
+/**
+ * The seconds after which a server has no cached copy of a key. A write that then fails with `failBefore` never runs
+ * its transform, so Baton knows that it was not applied.
+ */
+export const CACHE_SECONDS = 5;
 
 export interface GameOptions<T extends object = Coins> {
 	readonly driver?: Partial<DriverOptions<T>>;

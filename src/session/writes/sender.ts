@@ -1,10 +1,12 @@
 import { Answer, Transform } from "../../backend/backend";
+import { isThrottled } from "../../backend/robloxErrors";
 import { Waiting } from "../../backend/timeouts";
 import { asTransform } from "../../record/shape";
 import { StoredRecord } from "../../record/types";
 import { DataPart, RecordChange, WriteDecision, writeUnderLock } from "../../record/write";
 import { Decisions } from "../../recovery/decisions";
 import { ok, Result } from "../../result";
+import { reasonOf } from "../../util/causes";
 import { WriteSequence, SentWrite } from "./writeSequence";
 
 /**
@@ -30,8 +32,14 @@ export interface SessionWrite {
 
 /** What a {@link Sender} needs from its session. Only `update` yields. */
 export interface SenderContext {
-	/** Sends one update of the record. */
-	readonly update: (waiting: Waiting, transform: Transform<WriteDecision>) => Result<Answer<WriteDecision>>;
+	/** Sends one update of the record. Calls `onLate` if the update succeeds after this call has failed. */
+	readonly update: (
+		waiting: Waiting,
+		transform: Transform<WriteDecision>,
+		onLate: (answer: Answer<WriteDecision>) => void,
+	) => Result<Answer<WriteDecision>>;
+	/** Called when a release's late response shows that the session no longer holds the lock. */
+	readonly onLateRelease: (decision: WriteDecision, hasData: boolean) => void;
 	/** Returns the value for the lock's `Presence` flag, which tells other servers that this one writes heartbeats. */
 	readonly presence: () => boolean | undefined;
 	/** Returns the size of a record with `data`, for the key's write quota. */
@@ -41,6 +49,12 @@ export interface SenderContext {
 	 * it.
 	 */
 	readonly onStored: (part: DataPart | undefined, written: StoredRecord | undefined) => void;
+}
+
+/** Returns true if a release's result shows that the record no longer has the session's lock. Pure. */
+export function isUnlocked(decision: WriteDecision): boolean {
+	if (decision.write !== undefined) return decision.write.Lock === undefined;
+	return decision.keep === "lost" || (decision.keep === "mine" && decision.seq === undefined);
 }
 
 /**
@@ -57,11 +71,18 @@ export class Sender {
 	public readonly decisions = new Decisions();
 	/** The last write, if it was a save that failed and may still be applied. */
 	private unanswered?: { readonly write: SessionWrite; readonly sent: SentWrite };
+	/** How many runs of a release's transform may have unlocked the record since the last acknowledged write. */
+	private possibleReleases = 0;
 
 	public constructor(
 		private readonly sequence: WriteSequence,
 		private readonly context: SenderContext,
 	) {}
+
+	/** Returns true if a release may have been stored, so that another server may have had the record since. */
+	public mayHaveReleased(): boolean {
+		return this.possibleReleases > 0;
+	}
 
 	/**
 	 * Returns the last failed save if it must be sent again instead of a new one, because the record may already hold
@@ -91,13 +112,29 @@ export class Sender {
 		const sent =
 			write === unanswered?.write ? sequence.again(unanswered.sent) : sequence.next(request, part?.data, current);
 		this.unanswered = undefined;
-		const transform = asTransform(
-			(value) => writeUnderLock(value, keepsLock?.() === true ? { ...sent, releases: false } : sent, body),
-			userIds,
-			(record) => context.bytesOf?.(record, part?.data ?? current) ?? 0,
-		);
-		const answer = context.update(waiting, transform);
+		const isCurrent = (): boolean => sent.token === sequence.token();
+		let unlocks = 0;
+		const decide = (value: unknown): WriteDecision => {
+			// The session has resumed while this release waited in Roblox's queue, and relies on still having the lock.
+			if (releases === true && !isCurrent()) return { keep: "superseded" };
+			const decision = writeUnderLock(value, keepsLock?.() === true ? { ...sent, releases: false } : sent, body);
+			if (releases === true && isUnlocked(decision)) {
+				unlocks += 1;
+				this.possibleReleases += 1;
+			}
+			return decision;
+		};
+		const onLate = (late: Answer<WriteDecision>): void => {
+			if (releases !== true || !isCurrent() || !isUnlocked(late.report)) return;
+			this.answered(sent, late, part);
+			context.onLateRelease(late.report, part !== undefined);
+		};
+		const bytesOf = (record: StoredRecord): number => context.bytesOf?.(record, part?.data ?? current) ?? 0;
+		const answer = context.update(waiting, asTransform(decide, userIds, bytesOf), onLate);
 		if (!answer.success) {
+			// Roblox does not apply a write that it rejects or throttles.
+			if (answer.error.kind === "rejected" || isThrottled(reasonOf(answer.error)))
+				this.possibleReleases = math.max(0, this.possibleReleases - unlocks);
 			if (answer.error.retryable === false) sequence.refused(sent);
 			else if (write.isSave === true) this.unanswered = { write, sent };
 			return answer;
@@ -110,6 +147,7 @@ export class Sender {
 	private answered(sent: SentWrite, { report, mayHaveWritten }: Answer<WriteDecision>, part?: DataPart): void {
 		const { sequence, decisions } = this;
 		if (report.write !== undefined || report.keep === "mine") {
+			this.possibleReleases = 0;
 			const seq = report.write !== undefined ? sent.seq : report.seq;
 			// `mine` means that the record already has this write's effect, possibly from an earlier try. Only the
 			// stored sequence number shows which, since Roblox may run a transform and then discard its result.

@@ -22,7 +22,7 @@ import { AutosaveTarget } from "./autosave";
 import { ChangeTimes } from "./changeTimes";
 import { FinalScan } from "./finalScan";
 import { KeyTraffic } from "./keyTraffic";
-import { Sender } from "./sender";
+import { isUnlocked, Sender } from "./sender";
 import { TailBuilder } from "./tailBuilder";
 import { TailLink } from "./tailLink";
 import { isRelease, Patience, QueueHost, WriteOutcome, WriteQueue } from "./writeQueue";
@@ -78,11 +78,6 @@ export interface WriterHost<T extends object> {
 	end(event: SessionEvent): void;
 	lose(loss: LockLoss): BatonError;
 	goOnUnsaved(): void;
-}
-
-/** Returns true if the record is still locked after a successful write. Pure. */
-function leavesLock(landed: WriteDecision): boolean {
-	return landed.write !== undefined ? landed.write.Lock !== undefined : "seq" in landed;
 }
 
 /**
@@ -159,11 +154,12 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 			presence: () => context.handoff?.flag(),
 			bytesOf: (record, written) => this.traffic.recordBytes(record, written, live.latest),
 			onStored: (part, written) => this.onStored(part, written),
-			update: (waiting, transform) => {
+			onLateRelease: (decision, hasData) => this.onLateRelease(decision, hasData),
+			update: (waiting, transform, onLate) => {
 				// The session's log entry lists the sequence numbers that the record may have, so it must be collected
 				// again whenever a write is sent or acknowledged.
 				this.tail.touch();
-				const answer = this.queue.send(context.store, key, waiting, transform);
+				const answer = this.queue.send(context.store, key, waiting, transform, undefined, onLate);
 				this.tail.touch();
 				return answer;
 			},
@@ -334,18 +330,35 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 		// This write, or an earlier one that timed out, may have proceeded although the game had just changed a drop-in
 		// profile's tables. Write again, unless the record has those changes by now.
 		const isOwed = this.finalScan.takeDebt() && (this.finalScan.isTaking() || this.isDirty());
-		if (releases ? leavesLock(answer.value) : isOwed) return { kind: "interrupted" };
+		if (releases ? !isUnlocked(answer.value) : isOwed) return { kind: "interrupted" };
 		context.metric("save.seconds", context.store.platform.clock() - started, { kind });
+		if (releases) return this.released(hasData);
 		if (hasData) this.host.profile.onSaved.fire();
-		if (!releases) {
-			this.isUrged = false;
-			if (this.host.state.kind === "returning") this.host.dispatch({ kind: "landed" });
-			return { kind: "written" };
-		}
-		const lost = this.hasUnsaved() ? incompleteRelease(this.host.name, this.host.state) : undefined;
-		if (lost !== undefined) logWarning(context.store.platform, lost.code, lost.text, this.host.name);
+		this.isUrged = false;
+		if (this.host.state.kind === "returning") this.host.dispatch({ kind: "landed" });
+		return { kind: "written" };
+	}
+
+	/** Ends the session, because its release is stored. */
+	private released(hasData: boolean): WriteOutcome {
+		const { context, name, profile } = this.host;
+		if (hasData) profile.onSaved.fire();
+		const lost = this.hasUnsaved() ? incompleteRelease(name, this.host.state) : undefined;
+		if (lost !== undefined) logWarning(context.store.platform, lost.code, lost.text, name);
 		this.host.end({ kind: "landed" });
 		return { kind: "over" };
+	}
+
+	/**
+	 * Ends the session on a release's late response, without waiting for a retry to confirm it. Such retries could keep
+	 * Roblox's queue so full that none is answered in time (rule 4.7).
+	 */
+	private onLateRelease(decision: WriteDecision, hasData: boolean): void {
+		if (hasEnded(this.host.state)) return;
+		if (decision.write === undefined && decision.keep === "lost") this.kept(decision, true);
+		else this.released(hasData);
+		this.queue.overtake();
+		this.queue.hurry();
 	}
 
 	public onFailed(kind: WriteKind, cause: BatonError, isLasting: boolean): void {

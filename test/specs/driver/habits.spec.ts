@@ -1,6 +1,6 @@
 import { Signal } from "../../../src";
 import { failureOf, same, thrownBy } from "../assertions";
-import { Game, KEY, lockedRecord, play, playWith, STORE } from "../game";
+import { CACHE_SECONDS, Game, KEY, lockedRecord, play, playWith, STORE } from "../game";
 
 /** Observes, and notes each call and each cleanup. */
 function observing(lobby: Game, seconds = 0): { readonly log: Array<string>; readonly stop: () => void } {
@@ -134,7 +134,7 @@ export = () => {
 			play((lobby, world) => {
 				const { log } = observing(lobby, 2);
 				const { player, profile } = lobby.join();
-				world.wait(3);
+				world.wait(CACHE_SECONDS);
 				const outage = lobby.fault({ op: "UpdateAsync", effect: "failBefore" });
 				lobby.server.leave(player);
 				world.wait(10);

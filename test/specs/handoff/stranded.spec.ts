@@ -1,6 +1,6 @@
 import { Profile } from "../../../src";
 import { failureOf } from "../assertions";
-import { Coins, Game, playWith } from "../game";
+import { CACHE_SECONDS, Coins, Game, playWith } from "../game";
 
 /** Runs `body` with a player who has 5 coins. Returns why sessions have ended two minutes later. */
 function endsAfter(body: (lobby: Game, profile: Profile<Coins>) => void): string {
@@ -74,6 +74,7 @@ export = () => {
 
 	it("reacquire after a failed release lets the player play on through the outage", () => {
 		const ends = endsAfter((lobby, profile) => {
+			lobby.world.wait(CACHE_SECONDS);
 			const outage = lobby.fault({ effect: "failBefore" });
 			failureOf(lobby.release(profile));
 			lobby.run(() => profile.reacquire()).unwrap();

@@ -1,7 +1,7 @@
 import { Result } from "../../../src/result";
 import { isHeld } from "../../../src/session/state";
 import { expectText, failureOf } from "../assertions";
-import { Game, KEY, play, STORE } from "../game";
+import { CACHE_SECONDS, Game, KEY, play, STORE } from "../game";
 import { coreOf } from "../session/inside";
 
 /** A player with 5 unsaved coins, released for a teleport. */
@@ -319,6 +319,7 @@ export = () => {
 			play((lobby, world) => {
 				const manual = lobby.server.run(() => lobby.driver.load(KEY)).unwrap();
 				lobby.set(manual, 5);
+				world.wait(CACHE_SECONDS);
 				const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 				lobby.server.spawn(() => manual.release());
 				world.wait(1);

@@ -1,7 +1,7 @@
 import { trade } from "../../../src/transaction/trade";
 import { World } from "../../../kit/cloud/world";
 import { expectText, failureOf, must } from "../assertions";
-import { Coming, Game, KEY, play, recordOf, STORE, USER } from "../game";
+import { CACHE_SECONDS, Coming, Game, KEY, play, recordOf, STORE, USER } from "../game";
 import { PROFILES, Servers, withServers } from "../handoff/servers";
 
 const ONE_WRITE = { fast: 0.08, near: 0.29, live: 0.5 };
@@ -14,6 +14,7 @@ function outage(host: Game, count?: number) {
 function leftWithFailedSave(servers: Servers, world: World) {
 	const before = servers.settle(servers.s1, 5, 1);
 	const token = servers.s1.lock()!.Token;
+	world.wait(CACHE_SECONDS);
 	const calls = () =>
 		world.trace.select({ service: "DataStore", key: KEY, server: servers.s1.server, outcome: "failed" }).size();
 	const failed = calls();
@@ -36,6 +37,7 @@ export = () => {
 	it("reacquire returns released if the player has left and a manual load has since released the profile", () => {
 		play((first, world) => {
 			const { player, profile } = first.join();
+			world.wait(CACHE_SECONDS);
 			const failing = outage(first);
 			first.server.leave(player);
 			world.wait(20);

@@ -127,21 +127,16 @@ export = () => {
 		same(warningsAfterHop(50, trouble), 0, "warnings");
 	});
 
-	it("session_lost is reported if a late release from before a rejoin invalidates the logged release", () => {
+	it("a player who rejoins while their release may still be applied gets no profile, and so loses nothing", () => {
 		play((lobby, world) => {
-			const elsewhere = new Game(world).attach();
 			const { player } = lobby.join();
 			world.wait(25);
 			lobby.fault({ effect: "landLate", seconds: 5, key: KEY, until: world.now() + 40 });
 			lobby.server.leave(player);
 			world.wait(2);
-			const again = lobby.join();
-			lobby.set(again.profile, 50);
-			elsewhere.fault({ effect: "delay", seconds: 4, key: KEY, nth: 2, count: 1 });
-			lobby.server.leave(again.player);
-			same(elsewhere.joinUntilIn().profile.data.coins, 0, "coins");
+			same(lobby.arrive().cause?.type, "already_loaded", "the error of the rejoin");
 			world.wait(120);
-			same(lobby.warned("[session_lost]"), 1, "warnings");
+			same(`${lobby.warned("[session_lost]")} ${lobby.lock()}`, "0 nil", "the warnings and the lock");
 		});
 	});
 

@@ -80,6 +80,7 @@ export = () => {
 		const sequence = newSequence();
 		const sender = new Sender(sequence, {
 			presence: () => undefined,
+			onLateRelease: () => {},
 			onStored: (_, written) => (record = written as StoredRecord),
 			update: (_, transform) =>
 				isDown

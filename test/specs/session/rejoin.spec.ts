@@ -1,6 +1,6 @@
 import { World } from "../../../kit/cloud/world";
 import { failureOf } from "../assertions";
-import { Game, KEY, play, playWith, STORE } from "../game";
+import { CACHE_SECONDS, Game, KEY, play, playWith, STORE } from "../game";
 
 /** The record is free, holds `coins`, and nobody was kicked. */
 function settled(lobby: Game, coins: number): void {
@@ -171,6 +171,7 @@ export = () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
+				world.wait(CACHE_SECONDS);
 				const outage = failing(world);
 				lobby.server.leave(old.player);
 				world.wait(2);

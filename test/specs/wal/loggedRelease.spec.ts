@@ -6,7 +6,7 @@ import { Fault } from "../../../kit/cloud/faults";
 import { World } from "../../../kit/cloud/world";
 import { must, same } from "../assertions";
 import { ANN, BOB, CAT, keyOf, playPets } from "../commits/petShop";
-import { Arrival, Coins, Game, KEY, playWith, STORE } from "../game";
+import { CACHE_SECONDS, Arrival, Coins, Game, KEY, playWith, STORE } from "../game";
 import { awaitBeat, PROFILES, Servers, withoutTails, withServers } from "../handoff/servers";
 
 /** How the data store treats the holder's writes. */
@@ -160,6 +160,7 @@ export = () => {
 		withServers({}, (servers, world) => {
 			const { s1, s2 } = servers;
 			const { player } = stall(servers);
+			world.wait(CACHE_SECONDS);
 			s1.server.leave(player);
 			world.wait(2);
 			const back = s1.arrive();
@@ -239,6 +240,7 @@ export = () => {
 				const { player, profile } = first.join();
 				first.run(() => profile.update((data) => ({ ...data, notes: string.rep("n", 30000) }))).unwrap();
 				first.fault({ op: "UpdateAsync", effect: "failBefore" });
+				world.wait(CACHE_SECONDS);
 				expect(second.arrive().cause?.type).to.equal("profile_locked");
 				expect(first.holds()).to.equal(true);
 				first.server.leave(player);
