@@ -49,3 +49,12 @@ export function kindOf(patch: Patch | undefined): FinePatch[0] | undefined {
 	const tag = typeIs(patch, "table") ? (patch as List)[0] : undefined;
 	return typeIs(tag, "string") ? (tag as FinePatch[0]) : undefined;
 }
+
+/** Returns true for {@link FieldPatches}, and for the empty table that removes a field. */
+export const isOfFields = (patch: Patch): boolean => type(patch) === "table" && (patch as List).size() === 0;
+
+/** The pieces of a list's patch, in either form; undefined for any other patch. */
+export function piecesOf(patch: Patch): ReadonlyArray<FinePiece> | undefined {
+	if (kindOf(patch) === "L") return (patch as readonly ["L", ListEdits])[1][1];
+	return typeIs(patch, "table") && (patch as List)[1] === true ? (patch as Pieces)[0] : undefined;
+}

@@ -27,7 +27,7 @@ export const lifetimeData: ReadonlyArray<RuleMutant> = [
 		isForLifetimes: true,
 		breaks: (load) => {
 			const tail = load("src/record/tail") as Writable<typeof import("../../src/record/tail")>;
-			tail.withTail = (record) => record;
+			tail.applyTail = (record) => ({ record });
 		},
 	},
 	{

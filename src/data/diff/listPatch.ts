@@ -1,7 +1,7 @@
 //!native
 //!optimize 2
 import { sameData } from "../../util/sameData";
-import { FinePiece, Kept, kindOf, List, ListEdits, Patch, Piece, Pieces } from "../patchFormat";
+import { FinePiece, Kept, kindOf, List, Patch, Piece, piecesOf } from "../patchFormat";
 import { identicalRuns } from "./listDiff";
 import { composeMatches, Match } from "./match";
 import { withOrigins } from "./origins";
@@ -22,7 +22,7 @@ function matchesIn(patch: Patch | undefined): Array<Match> | undefined {
 		return undefined;
 	const matches = new Array<Match>();
 	let at = 0;
-	for (const piece of isFine ? (patch as readonly ["L", ListEdits])[1][1] : (patch as Pieces)[0]) {
+	for (const piece of piecesOf(patch!)!) {
 		if (typeIs(piece, "number")) matches.push({ at: at++, from: piece, count: 1 });
 		else if ("I" in piece) at += piece.I.size();
 		else if ("P" in piece) {

@@ -2,7 +2,7 @@
 //!optimize 2
 import { sameData } from "../../util/sameData";
 import { patched } from "../applyPatch";
-import { Choice, EMPTY, FieldPatches, Fields, isEmpty, isList, kindOf, List, Patch } from "../patchFormat";
+import { Choice, EMPTY, FieldPatches, Fields, isEmpty, isList, isOfFields, kindOf, List, Patch } from "../patchFormat";
 import { pathToDifference, probe } from "../probe";
 import { patchOfBytes } from "./byteDiff";
 import { piecesByEnds } from "./listDiff";
@@ -21,7 +21,6 @@ type Parts = Map<string, Patch | undefined>;
 const MAX_LISTS = 4;
 
 const hasFields = (value: unknown): boolean => type(value) === "table" && type(next(value as Fields)[0]) === "string";
-const isOfFields = (patch: Patch): boolean => type(patch) === "table" && (patch as List).size() === 0;
 const wholeOf = (value: defined): Patch => (type(value) === "table" ? [value] : (value as Patch));
 
 /**
