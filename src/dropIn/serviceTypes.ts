@@ -96,7 +96,10 @@ export interface ServiceProfile<T extends object, Metadata = unknown> {
 	Save(): void;
 	/** Removes all global updates from a profile of `ViewProfileAsync`. Throws for other profiles. */
 	ClearGlobalUpdates(): void;
-	/** Saves a profile from `ViewProfileAsync`, and ends any session on its key. Throws for other profiles. */
+	/**
+	 * Saves a profile from `ViewProfileAsync`, and ends any session on its key. Throws for other profiles. If that
+	 * could lose or repeat newer changes, it writes nothing and fires `OnError`. Then read the profile again.
+	 */
 	OverwriteAsync(): void;
 }
 

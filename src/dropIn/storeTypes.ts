@@ -76,6 +76,7 @@ export interface StoreProfile<T extends object, Metadata = object> {
 	Save(): void;
 	/**
 	 * Saves a profile from `GetAsync` or `VersionQuery`, and ends any session on its key. Throws for other profiles.
+	 * If that could lose or repeat newer changes, it writes nothing and fires `OnError`. Then read the profile again.
 	 */
 	SetAsync(): void;
 }
@@ -88,7 +89,10 @@ export interface StoreVersionQuery<T extends object, Metadata = object> {
 export interface StartSessionParams {
 	/** Return true from this function to cancel the load. It replaces `START_SESSION_TIMEOUT`, and must not yield. */
 	readonly Cancel?: () => boolean;
-	/** Takes the session lock at once. The holder's latest changes can be lost. */
+	/**
+	 * Takes the session lock at once, which loses the holder's changes of the last few seconds. If its write-ahead log
+	 * cannot be read, the load waits for the lock instead.
+	 */
 	readonly Steal?: boolean;
 }
 

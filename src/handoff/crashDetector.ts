@@ -7,7 +7,7 @@ import { Operation } from "../util/threads/operation";
 import { Worker } from "../util/threads/worker";
 import { MOMENT_SECONDS, PROOF } from "../util/timing";
 import { FoundTails, Generation } from "../wal/generation";
-import { PeerTails } from "../wal/peerTails";
+import { evenIfPartial, PeerTails } from "../wal/peerTails";
 import { PrimaryRead } from "../wal/primaryLog";
 import { Evidence } from "./evidence";
 import { Presence } from "./presence";
@@ -174,6 +174,8 @@ export class CrashDetector {
 	 */
 	public tailsByAge(deadline: number, operation?: Operation): Result<FoundTails | "alive" | "cancelled"> {
 		const { platform, presence, peers, jobId } = this;
+		// The last copy that could be read, which is better than none if the final read fails.
+		let earlier: Generation | undefined;
 		for (let seconds = PROOF.verdict; ; seconds = math.min(PROOF.verdict, deadline - platform.clock())) {
 			const proof = this.verdict(seconds, operation);
 			if (proof !== undefined) return ok(proof === "alive" || this.isBack(proof.at) ? "alive" : tailsOf(proof));
@@ -181,6 +183,7 @@ export class CrashDetector {
 			// log.
 			if (operation?.isCancelled() === true) return ok("cancelled");
 			const entry = this.readEntry();
+			earlier = this.entry ?? earlier;
 			const beat = presence.numberOf(jobId);
 			if (typeIs(beat, "number")) return ok("alive");
 			const silentAt = platform.clock();
@@ -188,8 +191,9 @@ export class CrashDetector {
 			// gone.
 			const closed = typeIs(entry, "table") && beat === "none" ? peers.closeEntry(jobId, entry) : undefined;
 			if (entry !== "none" && closed === undefined && platform.clock() < deadline) continue;
-			const tails = peers.closeSpill(jobId, closed ?? entry);
-			return tails.success && this.isBack(silentAt) ? ok("alive") : tails;
+			const read = peers.closeSpill(jobId, closed ?? (entry === "failed" ? (earlier ?? entry) : entry));
+			if (!read.success) return read;
+			return ok(this.isBack(silentAt) ? "alive" : evenIfPartial(read.value));
 		}
 	}
 
@@ -407,7 +411,7 @@ export class CrashDetector {
 		const closed = this.peers.closeSpill(this.jobId, entry);
 		this.failure = closed.success ? undefined : closed.error;
 		if (!closed.success) return undefined;
-		const { entry: tails, spill, gap } = closed.value;
+		const { entry: tails, spill, gap } = evenIfPartial(closed.value);
 		return { tails, spill, gap, since, at, lag: this.presence.pace.lag() };
 	}
 }

@@ -4,7 +4,7 @@ import { ScannedSession } from "../../src/dropIn/scannedSession";
 import { SizeGuard } from "../../src/dropIn/scans/sizeGuard";
 import { Snapshots } from "../../src/dropIn/scans/snapshots";
 import { DropInWait } from "../../src/dropIn/core/dropInWait";
-import { StoreAdapter } from "../../src/dropIn/core/storeAdapter";
+import { StoreAdapter, ViewedRecord } from "../../src/dropIn/core/storeAdapter";
 import { Handoff } from "../../src/handoff/handoff";
 import { RequestBox } from "../../src/handoff/requestBox";
 import { FinalScan } from "../../src/session/writes/finalScan";
@@ -100,6 +100,29 @@ export const dropIn: ReadonlyArray<RuleMutant> = [
 				"view",
 				(view) => (store) => view(store, "none"),
 			),
+	},
+	{
+		name: "a log that cannot be read counts as empty",
+		rules: ["S28"],
+		breaks: (load) =>
+			replace(
+				classOf<StoreAdapter>(load, "src/dropIn/core/storeAdapter", "StoreAdapter"),
+				"view",
+				(view) => (store, key) => {
+					const viewed = view(store, key);
+					if (viewed.success && viewed.value !== undefined)
+						(viewed.value as Writable<ViewedRecord>).isPartial = false;
+					return viewed;
+				},
+			),
+	},
+	{
+		name: "an overwrite ignores what a driver has paid since its view",
+		rules: ["S28"],
+		breaks: (load) => {
+			const ids = load("src/repair/idsAndInbox") as Writable<typeof import("../../src/repair/idsAndInbox")>;
+			ids.isPaidSince = () => false;
+		},
 	},
 	{
 		name: "an overwrite takes every session for an earlier one",

@@ -25,7 +25,9 @@ export const outages: ReadonlyArray<RuleMutant> = [
 				classOf<PeerTails>(load, "src/wal/peerTails", "PeerTails"),
 				"closeSpill",
 				(close) => (peers, jobId, entry) =>
-					typeIs(entry, "table") && entry.V === 1 ? ok({ entry }) : close(peers, jobId, entry),
+					typeIs(entry, "table") && entry.V === 1
+						? ok({ isWhole: true, tails: { entry } })
+						: close(peers, jobId, entry),
 			);
 		},
 	},

@@ -7,6 +7,7 @@ import { LockWaiter } from "../../session/loads/lockWait";
 import { ForeignContext, ForeignWait } from "../../shareWith/foreignWait";
 import { isShared } from "../../shareWith/translate";
 import { PROOF } from "../../util/timing";
+import { evenIfPartial } from "../../wal/peerTails";
 
 /**
  * Decides how a load by the ProfileStore or ProfileService drop-in waits for a lock. It follows ProfileStore's rules:
@@ -100,15 +101,18 @@ export class DropInWait implements LockWaiter {
 		if (Presence === undefined)
 			return { kind: "overdue", lock, tails: { gap: "that server keeps no write-ahead log" }, holds: () => true };
 		const { lives, peers } = internalsOf(this.context.observer!);
-		this.silence = lives.watchOf(JobId).watchSilence();
+		const detector = lives.watchOf(JobId);
+		this.silence = detector.watchSilence();
 		const { holds } = this.silence;
 		const found = peers.read(JobId);
 		// Take no lock while the holder's spill log in the DataStore is unreadable. Without MemoryStore, that log has
 		// the only copy of the player's unsaved changes (rule T5.7).
 		if (!found.success) return undefined;
-		const { entry, spill } = found.value;
+		const tails = evenIfPartial(found.value);
+		// If only this read has failed, the copy that the check for a crash has read is better than none.
+		const { entry = found.value.isWhole ? undefined : detector.entry, spill } = tails;
 		const gap =
-			found.value.gap ?? (entry === undefined ? "its write-ahead log in MemoryStore cannot be read" : undefined);
+			tails.gap ?? (entry === undefined ? "its write-ahead log in MemoryStore cannot be read" : undefined);
 		return { kind: "overdue", lock, tails: { entry, spill, gap }, holds };
 	}
 }

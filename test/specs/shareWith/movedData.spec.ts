@@ -1,10 +1,11 @@
 import { World } from "../../../kit/cloud/world";
 import { KEPT } from "../../../src/record/inbox/inbox";
 import { receipts } from "../../../src/receipts/receipts";
-import { same, textOf } from "../assertions";
+import { TAILS_NAME } from "../../../src/wal/generation";
+import { expectText, same, textOf } from "../assertions";
 import { KEY, STORE, USER } from "../game";
 import { Build } from "../releases/builds";
-import { GiftGame, HOUR, withGifts } from "./giftGame";
+import { DriverServer, GiftGame, HOUR, LibraryServer, withGifts } from "./giftGame";
 import { LIBRARIES } from "./scene";
 
 /** Sends a driver's message from the admin tools, and returns a time at which it waited. */
@@ -36,6 +37,21 @@ function buy(gifts: GiftGame): void {
 	const process = at.run(() => receipts(at.driver, { 5: ({ coins }) => ({ coins: coins + 100 }) }));
 	at.run(() => process({ PlayerId: USER, ProductId: 5, PurchaseId: "gem" } as ReceiptInfo));
 	at.server.shutdown();
+}
+
+/** Returns a driver's server whose player has 500 coins that only its log has. */
+function withLoggedCoins(gifts: GiftGame): DriverServer {
+	const holder = gifts.driver();
+	const { profile } = holder.join();
+	gifts.world.wait(20);
+	holder.earn(profile, 500);
+	gifts.world.wait(8);
+	return holder;
+}
+
+function expectRejected(at: LibraryServer, view: ReturnType<LibraryServer["view"]>, why: string): void {
+	at.write(view);
+	expectText(at.server.warnings.join(), "[overwrite_rejected]", why);
 }
 
 export = () => {
@@ -163,26 +179,57 @@ export = () => {
 					same(gifts.visit(), 1500, "coins");
 				}));
 
-			for (const [count, coins, result] of [
-				[3, 1500, "keeps the holder's logged changes although three reads fail"],
-				[20, 1000, "takes the lock although every read fails"],
-			] as const) {
-				it(`Steal ${result}`, () =>
-					withGifts(library, (gifts, world) => {
-						const holder = gifts.driver();
-						const { profile } = holder.join();
-						const at = gifts.dropIn();
-						world.wait(20);
-						holder.earn(profile, 500);
-						world.wait(8);
-						holder.server.crash();
-						const decides = () => isPlainRead(world);
-						const reads = { service: "DataStore", op: "GetAsync", key: KEY } as const;
-						const fault = world.faults.add({ ...reads, effect: "failBefore", count, decides });
-						same(at.load(true).Data.coins, coins, "coins");
-						same(fault.hits, math.min(count, 4), "the failed reads");
-					}));
+			it("Steal keeps the holder's logged changes although reads of the record fail", () =>
+				withGifts(library, (gifts, world) => {
+					const holder = withLoggedCoins(gifts);
+					const at = gifts.dropIn();
+					holder.server.crash();
+					const reads = { service: "DataStore", op: "GetAsync", key: KEY, effect: "failBefore" } as const;
+					world.faults.add({ ...reads, count: 20, decides: () => isPlainRead(world) });
+					same(at.load(true).Data.coins, 1500, "coins");
+				}));
+
+			for (const seconds of [1, 2, 30]) {
+				for (const hasCrashed of [false, true]) {
+					const whose = hasCrashed ? "a crashed" : "a running";
+					it(`Steal keeps ${whose} holder's changes although MemoryStore fails for ${seconds} s`, () =>
+						withGifts(library, (gifts, world) => {
+							const holder = withLoggedCoins(gifts);
+							const at = gifts.dropIn();
+							if (hasCrashed) holder.server.crash();
+							world.faults.add({
+								service: "MemoryStore",
+								effect: "failBefore",
+								until: world.now() + seconds,
+							});
+							same(at.load(true).Data.coins, 1500, "coins");
+						}));
+				}
 			}
+
+			it("a load that times out uses the last copy of the log that it could read", () =>
+				withGifts(library, (gifts, world) => {
+					const holder = withLoggedCoins(gifts);
+					const at = gifts.dropIn();
+					holder.server.crash();
+					// The log cannot be closed, so the crash is never proved.
+					const log = { service: "MemoryStore", store: TAILS_NAME, key: holder.server.jobId } as const;
+					world.faults.add({ ...log, op: "UpdateAsync", effect: "failBefore" });
+					world.faults.add({ ...log, effect: "failBefore", from: world.now() + 30 });
+					same(at.load().Data.coins, 1500, "coins");
+				}));
+
+			it("an overwrite is rejected if its view could not read the holder's log", () =>
+				withGifts(library, (gifts, world) => {
+					withLoggedCoins(gifts);
+					const at = gifts.dropIn();
+					const fault = world.faults.add({ service: "MemoryStore", server: at.server, effect: "failBefore" });
+					const view = at.view();
+					fault.remove();
+					expectRejected(at, view, "write-ahead log");
+					at.write(at.view());
+					same(gifts.visit(), 1500, "coins");
+				}));
 
 			it("Steal keeps an overwrite that follows the holder's release", () =>
 				withGifts(library, (gifts, world) => {
@@ -236,16 +283,57 @@ export = () => {
 					same(gifts.visit(), 1500, "coins");
 				}));
 
-			it("an overwrite puts back a message that waited in its view, and was delivered since", () =>
+			for (const coins of [1001, 1500]) {
+				it(`an overwrite with ${coins} coins is rejected if a message that waited in its view was delivered since`, () =>
+					withGifts(library, (gifts) => {
+						gifts.visit();
+						send(gifts, 500);
+						const at = gifts.dropIn();
+						const view = at.view();
+						gifts.visit();
+						gifts.keepVersion();
+						view.Data.coins = coins;
+						expectRejected(at, view, "Read it again");
+						same(gifts.visit(), 1500, "coins");
+					}));
+			}
+
+			it("an overwrite is rejected if a driver has paid the offline player since its view was read", () =>
 				withGifts(library, (gifts) => {
 					gifts.visit();
-					send(gifts, 500);
+					gifts.keepVersion();
+					const [at, sender] = [gifts.dropIn(), gifts.driver()];
+					const view = at.view();
+					sender.run(() => sender.gift.send(USER, { coins: 500 }, { id: "sorry" })).unwrap();
+					view.Data.coins += 1;
+					expectRejected(at, view, "a message or purchase");
+					const again = at.view();
+					again.Data.coins += 1;
+					at.write(again);
+					sender.run(() => sender.gift.send(USER, { coins: 500 }, { id: "sorry" }));
+					same(gifts.visit(), 1501, "coins");
+				}));
+
+			it("an overwrite is rejected if a driver has granted a purchase since its view was read", () =>
+				withGifts(library, (gifts) => {
+					gifts.visit();
 					const at = gifts.dropIn();
 					const view = at.view();
-					gifts.visit();
+					buy(gifts);
 					gifts.keepVersion();
-					at.write(view);
-					same(textOf(gifts.record().Data), textOf({ coins: 1000 }), "the overwritten data");
+					expectRejected(at, view, "a message or purchase");
+					same(gifts.visit(), 1100, "coins");
+				}));
+
+			it("an overwrite is rejected if the holder has applied a message since, and not saved it yet", () =>
+				withGifts(library, (gifts, world) => {
+					const [holder, at] = [gifts.driver(), gifts.dropIn()];
+					holder.join();
+					const view = at.view();
+					holder.run(() => holder.gift.send(USER, { coins: 500 })).unwrap();
+					world.wait(8);
+					view.Data.coins = at.view().Data.coins;
+					expectRejected(at, view, "a message or purchase");
 					same(gifts.visit(), 1500, "coins");
 				}));
 
