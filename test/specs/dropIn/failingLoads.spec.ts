@@ -2,7 +2,7 @@ import { Fault } from "../../../kit/cloud/faults";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { create as profileService } from "../../../src/dropIn/profileService";
-import { expectText, holds, same } from "../assertions";
+import { expectText, holds, must, same } from "../assertions";
 import { Lobby } from "./lobby";
 
 const CAUSE = "DataStoreService: InternalServerError: Something is wrong";
@@ -21,7 +21,31 @@ function withLobby(body: (lobby: Lobby, world: World) => void): void {
 	simulate({}, (world) => body(new Lobby(world), world));
 }
 
+/** Returns how many threads a server starts while so many loads wait through an outage of 90 s. */
+function threadsFor(loads: number): number {
+	let threads = 0;
+	simulate({ switches: { otherPlayers: 1000 } }, (world) => {
+		const { server, store } = new Lobby(world);
+		for (const user of $range(1, loads)) server.join(user);
+		const tasks = server.platform.task as Writable<typeof server.platform.task>;
+		const { spawn } = tasks;
+		tasks.spawn = ((...args: Parameters<typeof spawn>) => {
+			threads += 1;
+			return spawn(...args);
+		}) as typeof spawn;
+		world.faults.add(OUTAGE);
+		for (const index of $range(1, loads)) server.spawn(() => store.StartSessionAsync(`${index}`));
+		world.wait(90);
+	});
+	return threads;
+}
+
 export = () => {
+	it("the threads of a drop-in in an outage grow linearly with its waiting loads", () => {
+		const [few, many] = [threadsFor(10), threadsFor(100)];
+		must(few > 100 && many < 12 * few, `10 loads start ${few} threads, and 100 start ${many}`);
+	});
+
 	describe("a drop-in logs load_failed once, with the cause", () => {
 		for (const [cancelSeconds] of [[undefined], [math.huge]]) {
 			it(`after two minutes of failing requests, ${cancelSeconds === undefined ? "at its timeout" : "without a timeout"}`, () => {
