@@ -80,6 +80,20 @@ export = () => {
 			});
 		});
 
+		it("tells a game whose ordered writes exceed its budget to make fewer [long]", () => {
+			simulate({}, (world) => {
+				const lobby = startPlaying(world);
+				const scores = lobby.server.platform.dataStores.GetOrderedDataStore("Scores");
+				const write = (): void => {
+					lobby.server.task.delay(60 / 45, write);
+					pcall(() => scores.SetAsync("best", 1));
+				};
+				lobby.server.spawn(write);
+				world.waitUntil(() => !warningsOf(lobby).isEmpty(), 3000);
+				expectText(warningsOf(lobby)[0], '"CKServers"', "budget of ordered writes");
+			});
+		});
+
 		it("names a deleted store that a drop-in only reads", () => {
 			play((lobby, world) => {
 				const library = lobby.run(() => create(lobby.server.platform));
