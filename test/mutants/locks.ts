@@ -2,8 +2,9 @@ import { KeyInfo } from "../../src/platform/platform";
 import { StoredLock, StoredRecord } from "../../src/record/types";
 import { Profile } from "../../src/session/profile";
 import { drivers } from "./game";
+import { RecentSet } from "../../src/util/recentSet";
 import { RuleMutant } from "./mutant";
-import { isRecord, onPlatforms, onTransforms, replace, seesRecord, Site } from "./seam";
+import { classOf, isRecord, onPlatforms, onTransforms, replace, seesRecord, Site } from "./seam";
 
 /** The record with another session lock, where that is another server's. */
 function withForeignLock(
@@ -75,5 +76,12 @@ export const locks: ReadonlyArray<RuleMutant> = [
 					),
 			);
 		}),
+	},
+	{
+		name: "a server forgets the crashes that it has proved",
+		rules: ["2.4"],
+		scriptedOnly: "it only delays a load without waitForLock",
+		breaks: (load) =>
+			replace(classOf<RecentSet>(load, "src/util/recentSet", "RecentSet"), "has", () => () => false),
 	},
 ];
