@@ -401,7 +401,8 @@ export = () => {
 				};
 				lobby.run(() => lobby.driver.attach(kernel));
 				const { profile } = lobby.join(7);
-				expect(jobs.size()).to.equal(2);
+				expect(jobs.size()).to.equal(3);
+				expectText(jobs[2].name, "players");
 				expectText(jobs[0].name, "presence");
 				expectText(jobs[1].name, STORE);
 				lobby.set(profile, 5);

@@ -56,21 +56,20 @@ export = () => {
 		});
 	});
 
-	it("a profile stays locked if Roblox skips PlayerRemoving, but the next server loads all its data", () => {
+	it("a profile is saved and unlocked if Roblox skips PlayerRemoving at the limit of deferred threads", () => {
 		play((lobby, world) => {
 			const { player, profile } = lobby.join();
 			lobby.earn(profile, 5).unwrap();
 			atDeferLimit(lobby, () => lobby.server.leave(player));
-			world.wait(60);
-			same(lobby.holds(), true, "whether the lock is held");
-			same(new Game(world).attach().arrive(player.UserId, 5).profile?.data.coins, 5, "the coins");
+			world.wait(6);
+			same(`${lobby.coins()} ${lobby.holds()}`, "5 false", "the coins, and whether the lock is held");
 		});
 	});
 
 	it("waitForProfile loads a player whose PlayerAdded Roblox has skipped", () => {
 		play((lobby, world) => {
 			atDeferLimit(lobby, () => lobby.server.join(1));
-			world.wait(5);
+			world.wait(1);
 			same(lobby.ready.size(), 0, "the loaded players");
 			same(lobby.profile(lobby.server.players()[0]).active, true, "whether the profile is open");
 		});
