@@ -20,6 +20,26 @@ export = () => {
 				same(loaded(world), AFTER, "stored");
 			}));
 
+		it("returns unstorable if it moves a value that already could not be saved to another profile", () =>
+			play(({ lobby, ann, bob, trade }) => {
+				ann.Data.odd = () => "a pet";
+				const sell = () => {
+					[bob.Data.odd, ann.Data.odd] = [ann.Data.odd, undefined];
+					[bob.Data.coins, ann.Data.coins] = [0, 100];
+				};
+				same(
+					lobby.server.run(() => trade(sell)),
+					"false unstorable",
+					"the answer",
+				);
+				same(textOf(ann, bob), BEFORE, "the profiles");
+				same(
+					lobby.server.run(() => trade()),
+					"true nil",
+					"the answer of a trade that leaves it alone",
+				);
+			}));
+
 		it("is cancelled, and warns once, if its function changes only one of two profiles and returns nothing", () =>
 			play(({ lobby, ann, bob, trade }) => {
 				const pay = (isWhole: boolean) => (): void => {
