@@ -1,7 +1,8 @@
 import { World } from "../../../../kit/cloud/world";
+import { StoredRecord } from "../../../../src/record/types";
 import { Generation, TAILS_NAME } from "../../../../src/wal/generation";
 import { holds, must, same, textOf } from "../../assertions";
-import { SETTLE_SECONDS } from "../../game";
+import { SETTLE_SECONDS, STORE } from "../../game";
 import { Build } from "../../releases/builds";
 import { Inventory, MixedGame, plus } from "../../releases/mixedGame";
 import { recordEnd, Scene } from "../scene";
@@ -10,6 +11,10 @@ import { RICH } from "./records";
 type Change = (data: Inventory) => Inventory;
 
 const withFlags = (flags: Inventory["flags"]) => (data: Inventory) => ({ ...data, flags: { ...data.flags, ...flags } });
+const withoutPet = (at: number) => (data: Inventory) => ({
+	...data,
+	pets: data.pets.filter((_, index) => index !== at),
+});
 const usersOf = (list: ReadonlyArray<defined>) => list.map((_, index) => index + 1);
 
 /** Replaces buffers by their text, which can be compared. */
@@ -61,7 +66,12 @@ function logged(
 				return played;
 			}),
 		],
-		read: (world, build) => joinAll(new MixedGame(world, build).attach(), usersOf(changes)).map(comparable),
+		read: (world, build) => {
+			const host = new MixedGame(world, build).attach();
+			const found = joinAll(host, usersOf(changes)).map(comparable);
+			same(host.warned("[recovery_conflict]"), 0, "the warnings of a conflict");
+			return found;
+		},
 	};
 }
 
@@ -167,6 +177,19 @@ export const LOGS: ReadonlyArray<Scene> = [
 			world.wait(1800);
 			return { coins: host.coins("Player_1"), isLocked: host.lock("Player_1") !== undefined };
 		},
+	},
+	{
+		// After the crash, a DataStore editor removes the first pet.
+		...logged("log-of-edited-record", 8, ZOO, [withoutPet(5)]),
+		isCure: true,
+		record: (build) => [
+			recordEnd("crash", (world) => {
+				const [server] = logChanges(world, build, ZOO, [withoutPet(5)]);
+				const record = world.store(STORE).get<StoredRecord>("Player_1")!;
+				world.store(STORE).set("Player_1", { ...record, Data: withoutPet(0)(ZOO) });
+				return [server, [comparable(withoutPet(0)(withoutPet(5)(ZOO)))]];
+			}),
+		],
 	},
 	failedOver("log-in-outage"),
 	failedOver("log-in-outage-of-its-map", TAILS_NAME),
