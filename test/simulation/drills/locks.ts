@@ -87,6 +87,44 @@ function loggedReleases(stage: Stage): void {
 	stage.wait(1, 12);
 }
 
+/**
+ * A release is stored, but its response is late, often while a job of the game uses the spare request budget. The user
+ * plays and trades on another server, and returns to the first while its requests fail.
+ */
+function lateResponse(stage: Stage): void {
+	const { random, holder, other } = stage;
+	const { server } = holder;
+	const { dataStores } = server;
+	const spared = random.integer(2, 10);
+	const spend = (): void => {
+		const budget = dataStores.GetRequestBudgetForRequestType("StandardWrite");
+		for (const _ of $range(1, budget - spared))
+			server.spawn(() => pcall(() => dataStores.GetDataStore("Job").SetAsync(UNJUDGED, 0)));
+	};
+	if (random.chance(0.7)) stage.keepDoing(holder, 1, spend);
+	holder.earn(holder.playersOf(1)[0]);
+	stage.wait(1, 5);
+	const record = { service: "DataStore", store: WALLETS, key: keyOf(1), server } as const;
+	const seconds = random.between(30, 60);
+	stage.fail(random.between(25, 90), { ...record, effect: "delay", stage: "respond", seconds });
+	holder.leave(holder.playersOf(1)[0]);
+	stage.wait(0, 20);
+	other.join(1);
+	stage.move(2, other);
+	stage.wait(5, 15);
+	const [a, b] = [stage.profileOf(other, 1), stage.profileOf(other, 2)];
+	for (const player of other.server.players()) other.earn(player);
+	if (a !== undefined && b !== undefined) other.server.spawn(() => other.commits.trade(a, b));
+	stage.wait(2, 10);
+	for (const player of other.playersOf(1)) other.leave(player);
+	stage.wait(10, random.chance(0.8) ? 120 : 600);
+	const effect = stage.pick(["failBefore", "failBefore", "hang", "loseAnswer"] as const);
+	stage.fail(20, { ...record, effect, count: random.integer(1, 3) });
+	holder.join(1);
+	stage.keepEarning(holder);
+	stage.wait(5, 25);
+}
+
 /** A holder freezes until it seems to have crashed, and resumes while the write that takes its lock is in flight. */
 function returning(stage: Stage): void {
 	const { world, random, holder, other } = stage;
@@ -163,6 +201,7 @@ export const LOCK_DRILLS: ReadonlyArray<Drill> = [
 	{ name: "a holder without MemoryStore", play: cutOff },
 	{ name: "tools and late requests", play: echoes },
 	{ name: "logged releases", play: loggedReleases },
+	{ name: "a late response to a release", play: lateResponse },
 	{ name: "a holder that returns", play: returning, bulkyShare: 0.5 },
 	{ name: "late tails", play: lateTails, bulkyShare: 0.7 },
 	{ name: "a sweep", play: sweep, bulkyShare: 0.6, awaitsSweep: true },
