@@ -9,6 +9,9 @@ export interface Data {
 	things: Map<string, { readonly id: string; readonly value: unknown }>;
 	/** An array that a listener rebuilds for each save. */
 	list?: Array<number>;
+	/** Values that both a player and a tool outside Baton change. */
+	pets?: Array<{ readonly name: string; level: number }>;
+	title?: string;
 }
 
 export function enter(data: Data, name: string): void {
@@ -48,7 +51,7 @@ export interface Handle {
 
 /** One interface to both libraries. All calls yield. */
 export interface Api {
-	readonly open: (key: string, cancel?: () => boolean) => Handle | undefined;
+	readonly open: (key: string, cancel?: () => boolean, steals?: boolean) => Handle | undefined;
 	readonly send: (key: string, id: string) => boolean;
 	/** Changes a profile without a session. Returns false if the profile does not exist, or `change` returns false. */
 	readonly edit: (key: string, change: (data: Data) => boolean) => boolean;
@@ -62,8 +65,9 @@ export const template = (): Data => ({ log: new Map(), things: new Map() });
 export function storeApi(library: ProfileStoreModule): Api {
 	const store = library.New(STORE, template());
 	return {
-		open: (key, cancel) => {
-			const profile = store.StartSessionAsync(key, { Cancel: cancel }) as StoreProfile<Data> | undefined;
+		open: (key, cancel, steals) => {
+			const profile = store.StartSessionAsync(key, { Cancel: cancel, Steal: steals }) as
+				StoreProfile<Data> | undefined;
 			if (profile === undefined) return undefined;
 			return {
 				profile,
@@ -108,8 +112,8 @@ export function storeApi(library: ProfileStoreModule): Api {
 export function serviceApi(library: ProfileServiceModule): Api {
 	const store = library.GetProfileStore(STORE, template());
 	return {
-		open: (key) => {
-			const profile = store.LoadProfileAsync(key, "ForceLoad");
+		open: (key, _, steals) => {
+			const profile = store.LoadProfileAsync(key, steals === true ? "Steal" : "ForceLoad");
 			if (profile === undefined) return undefined;
 			const { MetaData, GlobalUpdates: updates } = profile;
 			return {

@@ -52,7 +52,7 @@ export const EXEMPTIONS = {
 	},
 	missing: {
 		name: "log unavailable",
-		cause: "MemoryStore loses the log, or fails when the next server reads it.",
+		cause: "MemoryStore loses the log, or fails when the next server reads it. A `Steal` must first wait for 45 s.",
 		permits: "Edits since the last save are lost.",
 	},
 	unread: {

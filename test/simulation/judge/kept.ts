@@ -11,6 +11,9 @@ import { whyUnexecuted } from "./redoRecords";
 /** How old the proof of a crash may be when the transform takes the lock, plus a margin for its read. */
 const PROOF_SECONDS = 4;
 
+/** Rule S27: the shortest wait after which a drop-in takes a lock whose log it cannot read. */
+export const STEAL_SECONDS = 45;
+
 /** The shortest timeout of a release. */
 const GIVEN_UP_SECONDS = 5;
 
@@ -115,6 +118,8 @@ function whyUnread(checker: CheckerContext, edit: Edit, take: Take): Exemption |
 	const readAt = take.removal?.call?.appliedAt ?? take.at;
 	if (!isSpilled && checker.trail.flushes.some((at) => at >= enteredAt && at <= readAt)) return EXEMPTIONS.missing;
 	if (!isSpilled && isReplaced(checker, edit, take)) return EXEMPTIONS.missing;
+	const steal = checker.trail.steals.find((each) => each.server === by && each.key === edit.key);
+	if (steal !== undefined && decidedAt - steal.since < STEAL_SECONDS) return undefined;
 	return !isSpilled && checker.incidentsOf(by).wasCutOff(server, decidedAt) ? EXEMPTIONS.missing : undefined;
 }
 

@@ -56,6 +56,8 @@ const NO_TIMES = { saveSeconds: 0, stealSeconds: 0, deadSeconds: math.huge };
 export class Trail {
 	public readonly edits = new Array<Edit>();
 	public readonly overwrites = new Array<Overwrite>();
+	/** The drop-ins' loads with `Steal`, and when each began. */
+	public readonly steals = new Array<{ readonly server: Server; readonly key: string; readonly since: number }>();
 	/** When MemoryStore lost everything. */
 	public readonly flushes = new Array<number>();
 	/** By JobId, when each server's first spill was stored. Only then can a sweep or a recovering server find it. */

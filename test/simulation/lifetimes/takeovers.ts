@@ -2,6 +2,7 @@ import { TraceFilter } from "../../../kit/cloud/trace";
 import { DAY_SECONDS } from "../../../src/util/timing";
 import { Findings } from "../common/sideGame";
 import { hasFailed } from "../judge/incidents";
+import { STEAL_SECONDS } from "../judge/kept";
 import { keyOf } from "./api";
 import { Exemption, EXEMPTIONS } from "./exemptions";
 import { Logged, Logs } from "./logs";
@@ -87,13 +88,16 @@ export class Takeovers {
 		if (place === "primary" && now - writtenAt >= LOG_SECONDS) return EXEMPTIONS.expiredLog;
 		if (this.erasing.has(user)) return EXEMPTIONS.erasedLog;
 		if (by.kind !== "dropIn") return undefined;
-		// A driver waits for a log that it cannot read, but a drop-in goes on without it.
+		// A driver waits for a log that it cannot read, but a drop-in goes on without it after the timeout of rule S27.
+		// On the last release, a `Steal` or an overwrite does so at once.
 		const failuresOf = (filter: TraceFilter): number =>
 			world.trace
 				.select({ ...filter, server: writer })
 				.filter((call) => hasFailed(call, now))
 				.size();
-		if (failuresOf({ key: before.lock!.JobId, since: now - READ_SECONDS }) > 0) return EXEMPTIONS.failedLog;
+		const isEarly = !by.isLastRelease && forcedAt <= now && now - forcedAt < STEAL_SECONDS;
+		if (!isEarly && failuresOf({ key: before.lock!.JobId, since: now - READ_SECONDS }) > 0)
+			return EXEMPTIONS.failedLog;
 		if (by.steals !== true) return undefined;
 		const failedReads = failuresOf({ key: keyOf(user), op: "GetAsync", since: forcedAt });
 		return failedReads >= STEAL_READS ? EXEMPTIONS.failedLog : undefined;

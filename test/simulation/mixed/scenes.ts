@@ -3,6 +3,7 @@ import { Fault } from "../../../kit/cloud/faults";
 import { SeededRandom } from "../../../kit/cloud/random";
 import { STORE } from "../fleet/games";
 import { makeFaultPlan } from "../common/faultPlan";
+import { outsideEdit } from "./outsideEdit";
 import { keyOfSide, PETS, Shop } from "./shop";
 import { SIDES, Town } from "./town";
 
@@ -161,6 +162,28 @@ function lastTrade(town: Town, random: SeededRandom): void {
 	if (!freezes) town.expectCommitted();
 }
 
+/** Another server loads a player with `Steal` while MemoryStore fails. The holder has unsaved gifts, and may crash. */
+function blindSteal(town: Town, random: SeededRandom): void {
+	const { world } = town;
+	const [holder, taker] = [town.open([1, 2]), town.open([])];
+	for (const _ of $range(1, random.integer(1, 3))) {
+		world.wait(random.between(0, 8));
+		holder.server.run(() => holder.give(1, "coins", 2, pick(random, SIDES)));
+	}
+	// A `Steal` may lose the edits that are logged after it has begun.
+	world.wait(random.between(8, 15));
+	if (random.chance(0.5)) holder.server.crash();
+	world.faults.add({
+		service: "MemoryStore",
+		server: random.chance(0.5) ? taker.server : undefined,
+		effect: pick(random, ["failBefore", "failBefore", "throttle", "hang"] as const),
+		until: world.now() + random.between(1, pick(random, [5, 40, 120])),
+	});
+	world.wait(random.between(0, 2));
+	taker.server.spawn(() => taker.steal(1));
+	world.wait(random.between(10, 80));
+}
+
 /** A visit that is long enough for autosaves: with the log, without it, and while MemoryStore is down. */
 function longVisit(town: Town, random: SeededRandom): void {
 	const { world } = town;
@@ -182,4 +205,6 @@ export const SCENES: ReadonlyArray<readonly [name: string, play: (town: Town, ra
 	["a holder that seems dead", seemsDead],
 	["a long visit", longVisit],
 	["a last trade", lastTrade],
+	["a Steal without MemoryStore", blindSteal],
+	["an outside edit after a crash", outsideEdit],
 ];

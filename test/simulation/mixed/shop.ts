@@ -114,26 +114,45 @@ export class Shop {
 		if (guest !== undefined && this.server.alive) this.server.leave(guest.player);
 	}
 
+	/** Loads a user's coins with `Steal`, and releases them. Yields. */
+	public steal(user: number): void {
+		const { server, town } = this;
+		const load = { server, key: keyOfSide(user, "coins"), since: server.world.now() };
+		town.edits.trail.steals.push(load);
+		const handle = this.api.open(load.key, undefined, true);
+		if (handle === undefined) return;
+		town.edits.loaded({ ...load, ids: idsOf(handle.profile.Data) });
+		handle.leave();
+	}
+
 	/** Returns true if the user's profile of that side is active here. */
 	public has(user: number, side: Side): boolean {
 		const guest = this.guests.get(user);
 		return side === "pets" ? guest?.pets?.active === true : guest?.coins?.profile.IsActive() === true;
 	}
 
-	/** Returns the ids in the user's current data: those that were loaded, and those of all edits since. */
-	public idsOf(user: number, side: Side): ReadonlyArray<string> {
+	public dataOf(user: number, side: Side): Data {
 		const { coins, pets } = this.guests.get(user)!;
-		return idsOf(side === "coins" ? coins!.profile.Data : (pets!.data as Data));
+		return side === "coins" ? coins!.profile.Data : (pets!.data as Data);
 	}
 
-	/** Makes one plain edit. Returns false if the profile is not active. */
-	public earn(user: number, side: Side): boolean {
+	/** Returns the ids in the user's current data: those that were loaded, and those of all edits since. */
+	public idsOf(user: number, side: Side): ReadonlyArray<string> {
+		return idsOf(this.dataOf(user, side));
+	}
+
+	/** Makes one plain edit, which includes `change`. Returns false if the profile is not active. */
+	public earn(user: number, side: Side, change?: (data: Data) => void): boolean {
 		if (!this.has(user, side)) return false;
 		const { coins, pets } = this.guests.get(user)!;
 		const id = this.town.newId("edit");
 		this.town.edits.made(this.server, keyOfSide(user, side), id, this.termsOf(side));
-		if (side === "coins") enter(coins!.profile.Data, id);
-		else pets!.edit((data) => enter(data, id)).unwrap();
+		const edit = (data: Data): void => {
+			enter(data, id);
+			change?.(data);
+		};
+		if (side === "coins") edit(coins!.profile.Data);
+		else pets!.edit(edit).unwrap();
 		return true;
 	}
 

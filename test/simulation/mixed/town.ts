@@ -37,7 +37,7 @@ export class Town {
 	private ids = 0;
 
 	public constructor(
-		private readonly findings: Findings,
+		public readonly findings: Findings,
 		public readonly options: TownOptions,
 	) {
 		this.world = findings.world;
