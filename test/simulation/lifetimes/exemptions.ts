@@ -19,7 +19,7 @@ export const EXEMPTIONS = {
 
 	// Logged edits.
 	unreadLog: "an original library, the admin CLI or a driver without handoff took the lock, and lost a logged edit",
-	expiredLog: "a logged edit was lost, because its log was over a week old",
+	expiredLog: "a logged edit was lost, because its log had expired",
 	failedLog: "a logged edit was lost, because its log could not be read",
 	erasedLog: "a logged edit was lost, because an erasure had begun",
 	lateEdit: "an edit was logged after Steal or an overwrite had begun, and was lost",

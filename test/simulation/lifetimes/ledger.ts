@@ -78,7 +78,7 @@ export class Ledger {
 		this.verdicts = new Verdicts(findings);
 		this.logs = new Logs(world);
 		this.commits = new Commits(world);
-		this.takeovers = new Takeovers(findings, this.verdicts, this.logs);
+		this.takeovers = new Takeovers(findings, this.verdicts, this.logs, this.deployments);
 		this.restores = new Restores(findings, this.verdicts, this.commits);
 	}
 

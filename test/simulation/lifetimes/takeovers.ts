@@ -4,16 +4,17 @@ import { Findings } from "../common/sideGame";
 import { hasFailed } from "../judge/incidents";
 import { STEAL_SECONDS } from "../judge/kept";
 import { keyOf } from "./api";
+import { Deployment } from "./deployments";
 import { Exemption, EXEMPTIONS } from "./exemptions";
 import { Logged, Logs } from "./logs";
 import { Verdicts } from "./verdicts";
 import { Write, WriteKind } from "./write";
 
 /** How long the manual promises that a log in MemoryStore lasts. */
-const LOG_SECONDS = 7 * DAY_SECONDS;
+const LOG_SECONDS = { current: 44 * DAY_SECONDS, lastRelease: 7 * DAY_SECONDS };
 /** The longest time between the read of a log and the write that takes the lock, which may be applied late. */
 const READ_SECONDS = 45;
-/** How many failed reads of the record make a `Steal` go on without the log. */
+/** How many failed reads of the record make the last release's `Steal` go on without the log. */
 const STEAL_READS = 4;
 
 /** Checks that the write which ends a server's session lock stores every edit that the server has logged. */
@@ -27,6 +28,7 @@ export class Takeovers {
 		private readonly findings: Findings,
 		private readonly verdicts: Verdicts,
 		private readonly logs: Logs,
+		private readonly deployments: ReadonlyMap<string, Deployment>,
 	) {}
 
 	/** Call this before a `Steal` or an overwrite. Neither waits for the holder, which may log further edits. */
@@ -64,7 +66,8 @@ export class Takeovers {
 				continue;
 			}
 			const why =
-				this.whyUnread(write, logged, forcedAt) ?? (loggedAt >= forcedAt ? EXEMPTIONS.lateEdit : undefined);
+				this.whyUnread(write, logged, holder.name, forcedAt) ??
+				(loggedAt >= forcedAt ? EXEMPTIONS.lateEdit : undefined);
 			if (why !== undefined) this.verdicts.exempt(tag, why);
 			else
 				this.verdicts.broken(
@@ -79,13 +82,15 @@ export class Takeovers {
 	private whyUnread(
 		{ user, before, writer, by }: Write,
 		{ place, writtenAt }: Logged,
+		holder: string,
 		forcedAt: number,
 	): Exemption | undefined {
 		const { world } = this.findings;
 		const now = world.now();
 		if (by === undefined || by.kind === "original" || (by.kind === "driver" && by.options.handoff === false))
 			return EXEMPTIONS.unreadLog;
-		if (place === "primary" && now - writtenAt >= LOG_SECONDS) return EXEMPTIONS.expiredLog;
+		const logSeconds = LOG_SECONDS[this.deployments.get(holder)!.isLastRelease ? "lastRelease" : "current"];
+		if (place === "primary" && now - writtenAt >= logSeconds) return EXEMPTIONS.expiredLog;
 		if (this.erasing.has(user)) return EXEMPTIONS.erasedLog;
 		if (by.kind !== "dropIn") return undefined;
 		// A driver waits for a log that it cannot read, but a drop-in goes on without it after the timeout of rule S27.
@@ -98,7 +103,7 @@ export class Takeovers {
 		const isEarly = !by.isLastRelease && forcedAt <= now && now - forcedAt < STEAL_SECONDS;
 		if (!isEarly && failuresOf({ key: before.lock!.JobId, since: now - READ_SECONDS }) > 0)
 			return EXEMPTIONS.failedLog;
-		if (by.steals !== true) return undefined;
+		if (by.steals !== true || !by.isLastRelease) return undefined;
 		const failedReads = failuresOf({ key: keyOf(user), op: "GetAsync", since: forcedAt });
 		return failedReads >= STEAL_READS ? EXEMPTIONS.failedLog : undefined;
 	}
