@@ -65,11 +65,6 @@ export const EXEMPTIONS = {
 		cause: "A frozen or disconnected server resumes while its lock is being taken.",
 		permits: "Edits logged from 4 s before the takeover are lost.",
 	},
-	lateRelease: {
-		name: "late release",
-		cause: "A release fails or times out, the player rejoins, and the release is applied after all.",
-		permits: "Edits since the rejoin are lost.",
-	},
 	overwritten: {
 		name: "overwrite",
 		cause: "A restore, erasure or offline edit replaces the data.",

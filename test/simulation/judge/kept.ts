@@ -14,9 +14,6 @@ const PROOF_SECONDS = 4;
 /** Rule S27: the shortest wait after which a drop-in takes a lock whose log it cannot read. */
 export const STEAL_SECONDS = 45;
 
-/** The shortest timeout of a release. */
-const GIVEN_UP_SECONDS = 5;
-
 /** The codes with which a recovering server warns of a loss. */
 const LOSSES = ["[log_missing]", "[peek_incomplete]", "[edits_dropped]"];
 
@@ -103,11 +100,6 @@ function whyUnread(checker: CheckerContext, edit: Edit, take: Take): Exemption |
 	const { server, landed, enteredAt = math.huge } = edit;
 	const isSpilled = isInSpill(checker, edit);
 	const { by, decidedAt } = take;
-	// The release failed or timed out, the player rejoined, and the release was applied after all.
-	if (take.isRelease && take.call !== undefined) {
-		const { at, failure } = take.call;
-		if (at + (failure !== undefined ? 0 : GIVEN_UP_SECONDS) <= edit.at) return EXEMPTIONS.lateRelease;
-	}
 	if (by === undefined || take.isRelease) return undefined;
 	if (checker.blind.has(by)) return EXEMPTIONS.unread;
 	const wasSilent = checker.incidentsOf(server).wasLogDisturbed(decidedAt - PROOF_SECONDS, decidedAt);
@@ -166,9 +158,6 @@ export function judgeLoss(checker: CheckerContext, { edit, load, at }: Loss): vo
 	const text = `${describe(edit)} ${had}, and a load on ${load.server.name} lacks it`;
 	if (exemption === undefined) return checker.raise({ rule: "kept", at, key, text, server, edit });
 	checker.exempt(edit, exemption);
-	// Its own server has warned.
-	if (exemption === EXEMPTIONS.lateRelease && hasWarned(server, take!.call!.at, `"${key}"`, "[rejoined_unsaved]"))
-		return;
 	const warnsOfEdits = (code: string): boolean => hasWarned(server, edit.at, `"${key}"`, "edits", code);
 	if (exemption === EXEMPTIONS.failedRedo && EDITS_AT_RISK.some(warnsOfEdits)) return;
 	const isBlind = [take!, take!.removal ?? take!].some(({ by }) => by !== undefined && checker.blind.has(by));

@@ -369,9 +369,11 @@ export class Lobby {
 		const checker = oracle.checker(key);
 		const before = this.sessions.get(profile);
 		const isHeld = checker.isHeldBy(tokenOf(profile));
+		const take = oracle.edits.trail.takeOf(this.server, key);
+		const isReleased = take?.isRelease === true && take.regainedAt === undefined;
 		// A player who rejoins gets their resumed profile even if the DataStore has not responded. Its data may be old,
-		// unless this server has been told that the release is stored.
-		if (isHeld || before === undefined || this.knowsRelease(key, since)) {
+		// but only if the lock was taken from this server (rule 4.2).
+		if (isHeld || before === undefined || isReleased) {
 			oracle.expectAcknowledged(key, deposits, since, who);
 			oracle.edits.loaded({ server: this.server, key, ids: deposits, since });
 		} else {
@@ -403,13 +405,6 @@ export class Lobby {
 		profile.onReleased.connect(() => this.released(profile));
 		profile.onLockLost.connect((cause) => this.lost(session, cause));
 		if (random.chance(0.3)) profile.onReleasing(() => this.deposit(profile));
-	}
-
-	/** Returns true if this server's last lock of `key` ended with a release whose success it had learned by `at`. */
-	private knowsRelease(key: string, at: number): boolean {
-		const { isRelease, regainedAt, call } = this.rules.oracle.edits.trail.takeOf(this.server, key) ?? {};
-		if (isRelease !== true || regainedAt !== undefined || call === undefined) return false;
-		return call.failure === undefined && (call.answeredAt ?? math.huge) < at;
 	}
 
 	private lost(session: Session, cause: BatonError): void {

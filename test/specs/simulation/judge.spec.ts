@@ -473,14 +473,12 @@ export = () => {
 			});
 		});
 
-		it("a failed release that is applied late may lose only the edits made after it", () => {
-			draws(true, false, "was in the primary at", (editsAfter, stage, world) => {
-				if (!editsAfter) stage.edit();
-				world.wait(1);
+		it("a failed release that is applied late may not lose an edit that was logged after it", () => {
+			draws(false, true, "was in the primary at", (isLogged, stage, world) => {
 				world.faults.add({ service: "DataStore", effect: "landLate", count: 1 });
 				stage.release(A, []);
-				if (editsAfter) stage.edit();
-				stage.generation(A, [1]);
+				stage.edit();
+				if (isLogged) stage.generation(A, [1]);
 				world.wait(10);
 				stage.load(A, []);
 			});
