@@ -19,6 +19,7 @@ export interface Call {
 
 const PRODUCT = 1;
 const SLOW_ROUNDS = 16;
+const LOG_SECONDS = 3;
 
 const addCoin = (data: Data): number => data.coins++;
 
@@ -53,6 +54,21 @@ function buying(trial: Trial, pets: number): Earner {
 	return { profile, earn };
 }
 
+/** Levels up one of four pets, and waits for the next write of the log. */
+function logging(trial: Trial, pets: number): Earner {
+	const [profile] = trial.profiles(1, petsOf(pets));
+	const earn = (): unknown => {
+		profile.update((data) => {
+			const at = ((data.coins % 4) * pets) / 4;
+			const changed = table.clone(data.pets) as Array<Pet>;
+			changed[at] = { ...changed[at], level: changed[at].level + 1 };
+			return { coins: data.coins + 1, pets: changed };
+		});
+		return trial.server.task.wait(LOG_SECONDS);
+	};
+	return { profile, earn };
+}
+
 const increment = (profile: Profile<Data>): unknown => profile.increment("coins", 1);
 const edit = (profile: Profile<Data>): unknown => profile.edit(addCoin);
 const editPath = (profile: Profile<Data>): unknown => profile.edit(addCoin, []);
@@ -68,4 +84,6 @@ export const CALLS: ReadonlyArray<Call> = [
 	{ title: "A trade, 2,000 pets", times: 1, rounds: SLOW_ROUNDS, prepare: (trial) => trading(trial, 2000) },
 	{ title: "A purchase", times: 1, rounds: SLOW_ROUNDS, prepare: (trial) => buying(trial, 200) },
 	{ title: "A purchase, 2,000 pets", times: 1, rounds: SLOW_ROUNDS, prepare: (trial) => buying(trial, 2000) },
+	{ title: "A level-up and its log write", times: 1, prepare: (trial) => logging(trial, 200) },
+	{ title: "A level-up and its log write, 2,000 pets", times: 1, prepare: (trial) => logging(trial, 2000) },
 ];

@@ -20,9 +20,9 @@ function sumOfBytes(bytes: buffer): number {
 	return sum;
 }
 
-/** Combines a key with its value's sum. Such results can be added in any order, since tables have none. Pure. */
-export function sumOfEntry(key: unknown, valueSum: number): number {
-	const mixed = (sumOf(key) * 40_503 + valueSum * 48_271 + 12_345) % MODULUS;
+/** Combines the sums of a key and its value. Such results can be added in any order, since tables have none. Pure. */
+export function sumOfEntry(keySum: number, valueSum: number): number {
+	const mixed = (keySum * 40_503 + valueSum * 48_271 + 12_345) % MODULUS;
 	return (((mixed * mixed) % MODULUS) * mixed) % MODULUS;
 }
 
@@ -36,14 +36,16 @@ function sumOf(value: unknown): number {
 	}
 	if (!typeIs(value, "table")) return sumOf(tostring(value));
 	let sum = 7_654_321;
-	for (const [key, child] of value as Fields) sum += sumOfEntry(key, sumOf(child));
+	for (const [key, child] of value as Fields) sum += sumOfEntry(sumOf(key), sumOf(child));
 	return sum % MODULUS;
 }
 
 /** Returns a number that a trip through JSON does not change, and that almost any edit of `value` does. */
 export function checksumOf(value: unknown, known: KnownChecksums): number {
-	const isLarge = typeIs(value, "table") || typeIs(value, "string") || typeIs(value, "buffer");
-	const checksum = known.get(value) ?? sumOfEntry(0, sumOf(value)) % CHECKSUMS;
-	if (isLarge) known.set(value, checksum);
+	let checksum = known.get(value);
+	if (checksum !== undefined) return checksum;
+	checksum = sumOfEntry(0, sumOf(value)) % CHECKSUMS;
+	// Nil and NaN cannot be keys.
+	if (value !== undefined && value === value) known.set(value, checksum);
 	return checksum;
 }

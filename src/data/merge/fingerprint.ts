@@ -40,19 +40,22 @@ export function touchedBy(pieces: ReadonlyArray<FinePiece>, size: number): Array
 			if (!touched.includes(at) && touched.push(at) > MAX_TOUCHED) return false;
 		return true;
 	};
-	const kept: Array<Kept> = [[size, 0]];
+	const kept = new Array<Kept>();
 	for (const piece of pieces) {
 		if (typeIs(piece, "number")) kept.push([piece, 1]);
 		else if ("P" in piece) {
 			if (!touch(piece.F, piece.F + piece.P.size())) return undefined;
 		} else if (!("I" in piece)) kept.push(piece);
 	}
+	// Most patches keep the order, and sorting is the slowest step.
+	if (kept.some((each, index) => index > 0 && each[0] < kept[index - 1][0])) kept.sort((a, b) => a[0] < b[0]);
 	let cursor = 0;
-	for (const [from, count] of kept.sort((a, b) => a[0] < b[0])) {
+	for (const [from, count] of kept) {
 		// No piece keeps the elements between two ranges, and two pieces keep those where ranges overlap.
 		if (!touch(cursor, from) || !touch(from, math.min(cursor, from + count))) return undefined;
 		cursor = math.max(cursor, from + count);
 	}
+	if (!touch(cursor, size)) return undefined;
 	table.sort(touched);
 	return touched;
 }
@@ -95,7 +98,7 @@ export function replacedBy(base: unknown, patch: Patch, known: KnownChecksums): 
 	if (!isOfFields(patch) || isEmpty(patch)) return checksumOf(base, known);
 	let sum = 0;
 	for (const [name, part] of patch as FieldPatches)
-		sum += sumOfEntry(name, replacedBy(fieldOf(base, name), part, known));
+		sum += sumOfEntry(checksumOf(name, known), replacedBy(fieldOf(base, name), part, known));
 	return sum % CHECKSUMS;
 }
 

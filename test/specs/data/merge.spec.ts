@@ -171,6 +171,6 @@ export = () => {
 		const base = { coins: 0.1 + 0.2, pets: PETS, bytes: buffer.fromstring("bytes"), name: "Ann", isNew: true };
 		const played = { pets: without(PETS, 2) };
 		expectMerge(base, played, base, played, false);
-		same(fingerprintOf(base, patchOf(played, [base])!, new Map()).join(" "), "71515 8 61405", "the fingerprint");
+		same(fingerprintOf(base, patchOf(played, [base])!, new Map()).join(" "), "29231 8 61405", "the fingerprint");
 	});
 };

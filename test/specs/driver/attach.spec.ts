@@ -402,9 +402,9 @@ export = () => {
 				lobby.run(() => lobby.driver.attach(kernel));
 				const { profile } = lobby.join(7);
 				expect(jobs.size()).to.equal(3);
-				expectText(jobs[2].name, "players");
+				expectText(jobs[1].name, "players");
 				expectText(jobs[0].name, "presence");
-				expectText(jobs[1].name, STORE);
+				expectText(jobs[2].name, STORE);
 				lobby.set(profile, 5);
 				world.wait(130);
 				expect(lobby.coins(KEY)).to.equal(5);

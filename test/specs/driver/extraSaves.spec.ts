@@ -44,7 +44,7 @@ export = () => {
 				playWith({ attach: false }, (lobby, world) => {
 					for (const user of $range(1, players)) lobby.server.join(user);
 					const drivers = [lobby, lobby.another("Farms")];
-					const plots = [...loadPlots(drivers[0], 6), ...loadPlots(drivers[1], 6)];
+					const plots = [...loadPlots(drivers[0], 4 + players), ...loadPlots(drivers[1], 4 + players)];
 					for (const minute of $range(1, 4)) {
 						const since = world.now();
 						earnFor(lobby, plots, 60);
