@@ -11,6 +11,7 @@ import { checkLoad, judgeErased, judgeLoss, Load, Loss } from "./kept";
 import { checkProgress, isPending } from "./progress";
 import { Reader, Trail } from "./trail";
 import { judgeRevoked } from "./redoRecords";
+import { warnedAt } from "./warnings";
 
 /** The prefixes of the counters that the search prints. */
 export const EXEMPTED = "exempted: ";
@@ -108,6 +109,11 @@ export class Judge implements CheckerContext {
 		for (const edit of edits) judgeErased(this, edit);
 		for (const edit of edits) judgeRevoked(this, edit);
 		for (const loss of this.losses) judgeLoss(this, loss);
+		// No game edits a value from outside that its players have changed.
+		for (const server of world.servers) {
+			const at = warnedAt(server, 0, "[recovery_conflict]");
+			if (at !== undefined) verdicts.broken("", `${server.name} reports a conflict with an outside edit`, at);
+		}
 		verdicts.count(JUDGED, edits.size());
 		for (const [{ name }, exempted] of this.exempted) verdicts.count(EXEMPTED + name, exempted.size());
 		// Report each rule only once for each record.

@@ -139,7 +139,8 @@ export class Ledger {
 
 	public loaded(user: number, data: LifeData, { epoch, kept, since }: Expectation, server: Server): void {
 		this.checkCounts(user, data, `the load on ${server.name}`);
-		if (epoch !== this.epochOf(user)) return;
+		// A player who rejoins in the frame of their leave keeps the open profile, so nothing was loaded (rule 2.6).
+		if (epoch !== this.epochOf(user) || since === server.world.now()) return;
 		for (const id of kept) {
 			if (data.tags.has(id)) continue;
 			if (this.isAdopted(user, server, since)) this.verdicts.exempt(id, EXEMPTIONS.adopted);
