@@ -114,7 +114,8 @@ export function isOrderedThrottled(message: string): boolean {
 export function denialOf(message: string, key: string): "deleted" | "denied" | undefined {
 	// Players can choose keys, such as a guild's name.
 	const text = withoutTail(message.split(`"${key}"`).join(""));
-	if (holds(text, "DatastoreDeleted")) return "deleted";
+	// `pcall` may get only `502: … Reason: <description>`, without the name.
+	if (holds(text, "DatastoreDeleted") || holds(text, "Reason: The data store is deleted")) return "deleted";
 	return holds(text, "OperationNotAllowed") || holds(`: ${text}`, ": 509: ") ? "denied" : undefined;
 }
 

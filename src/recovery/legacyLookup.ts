@@ -1,4 +1,4 @@
-import { robloxErrorKind } from "../backend/robloxErrors";
+import { denialOf, robloxErrorKind } from "../backend/robloxErrors";
 import { Store } from "../backend/store";
 import { formatOf, FoundElsewhere } from "../importers/importLegacy";
 import { unreadElsewhere } from "../record/recordErrors";
@@ -37,7 +37,7 @@ export function findLegacyData<T extends object>(
 	if (erased.success && erased.value !== undefined) return ok({});
 	if (isOk && found !== undefined) return erased.success ? ok(found) : erased;
 	const reason = isOk ? `there was no response within ${store.timeout("caller")} s` : tostring(found);
-	const isErased = reason.find("DatastoreDeleted", 1, true)[0] !== undefined;
+	const isErased = denialOf(reason, key) === "deleted";
 	// Without API access, Studio keeps the driver's records in memory, so starting without the old data loses nothing.
 	const isOutOfReach = platform.isStudio && robloxErrorKind(reason, true) === "noAccess";
 	return isErased || isOutOfReach ? ok({}) : err(unreadElsewhere(store.name, key, reason));

@@ -94,6 +94,18 @@ export = () => {
 			});
 		});
 
+		it("names a deleted store if the error has only its description", () => {
+			play((lobby, world) => {
+				lobby.fault({
+					effect: "failBefore",
+					message: "502: API Services rejected request with error. Reason: The data store is deleted.",
+				});
+				lobby.coming();
+				world.wait(5);
+				expectText(warningsOf(lobby)[0], "has been deleted");
+			});
+		});
+
 		it("names a deleted store that a drop-in only reads", () => {
 			play((lobby, world) => {
 				const library = lobby.run(() => create(lobby.server.platform));
