@@ -232,7 +232,7 @@ export class EmulatedServer<W extends ServerWorld> implements ServiceServer {
 		this.world.trace.note(this.name, `shutdown ${order}`);
 		const wake = this.world.waker();
 		const leaving = this.players();
-		this.closeReason ??= leaving.isEmpty() ? "ServerEmpty" : "DeveloperShutdown";
+		this.closeReason ??= leaving.isEmpty() && !this.isStudio ? "ServerEmpty" : "DeveloperShutdown";
 		const removeNext = (): void => {
 			const player = leaving.shift();
 			if (player !== undefined) this.leave(player);

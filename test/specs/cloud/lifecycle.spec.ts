@@ -75,6 +75,19 @@ export = () => {
 			});
 		});
 
+		it("gives an empty server the reason ServerEmpty, except in Studio", () => {
+			simulate({}, (world) => {
+				const reasons = [false, true].map((isStudio) => {
+					const server = world.startServer({ isStudio });
+					let given = "";
+					server.run(() => server.platform.bindToClose((reason?: unknown) => (given = tostring(reason))));
+					server.shutdown();
+					return given;
+				});
+				expect(reasons.join()).to.equal("ServerEmpty, DeveloperShutdown");
+			});
+		});
+
 		it("continues if a BindToClose callback throws, and records the error", () => {
 			simulate({}, (world) => {
 				world.expectThreadErrors.push("closing broke");
