@@ -41,6 +41,8 @@ export class Store {
 	/** The store's name and scope, which identify it on this server and in messages between servers. */
 	public readonly place: string;
 	public readonly traits: BackendTraits;
+	/** The backend's name, unless it is a DataStore. In a log, it tells two stores of the same `place` apart. */
+	public readonly backendName?: string;
 	/** Called when an update ends or times out. Unless `isAnswered`, it may still be stored. Must not yield. */
 	public onWrite?: (key: string, isAnswered: boolean) => void;
 	/** True once a session has tried to load from this store. Only then does its deletion count for `health`. */
@@ -65,6 +67,7 @@ export class Store {
 	) {
 		this.place = placeOf(name, scope);
 		this.traits = traitsOf(backend);
+		this.backendName = this.traits.isDataStore ? undefined : backend.name;
 		this.pace = this.traits.isDataStore ? dataStorePaceOf(platform) : new Pace();
 		if (!this.traits.isDataStore) return;
 		this.budget = requestBudgetOf(platform);

@@ -9,7 +9,7 @@ import { ok } from "../result";
 import { isShared } from "../shareWith/translate";
 import { invariant } from "../util/diagnostics/invariant";
 import { SWEEP } from "../util/timing";
-import { FoundTails, tailFor, TailKey } from "../wal/generation";
+import { FoundTails, tailFor, tailIn, TailKey } from "../wal/generation";
 import { ConflictResolver } from "./conflictResolver";
 import { ResolverContext } from "./context";
 import { readShape } from "./reading";
@@ -37,6 +37,17 @@ function stopRenewals(store: Store, key: string, jobId: string): void {
 }
 
 /**
+ * Returns true if a profile has unrecovered changes whose lock may be in a store of the same name and scope on another
+ * backend (rule T5.16). Pure.
+ */
+function isForOtherBackend(tails: FoundTails, profile: TailKey, { backendName }: Store): boolean {
+	const logged = tailIn(tails.entry, profile) ?? tailIn(tails.spill, profile);
+	return (
+		logged !== undefined && logged.B !== backendName && !logged.L.some(([token]) => tails.entry?.U?.includes(token))
+	);
+}
+
+/**
  * Removes the lock of stopped server `jobId` from a record, for a sweep. Like a load, it stores that server's logged
  * changes and finishes any trade or transaction. Yields. Returns true if that server's lock is gone.
  *
@@ -57,7 +68,8 @@ export function finishRecord<T extends object>(
 	if (shape === undefined) return false;
 	const record = shape.kind === "record" ? shape.record : undefined;
 	const lock = record?.Lock;
-	if (lock?.JobId !== jobId || lock.Tx === true) return true;
+	const profile: TailKey = { driver: store.place, key };
+	if (lock?.JobId !== jobId || lock.Tx === true) return !isForOtherBackend(tails, profile, store);
 	if (internalsOf(context.observer!).lives.watchOf(jobId).isBack(silentAt) !== false) return false;
 	const decide = (value: unknown, heldTime: number | undefined, facts: AttemptFacts): Decision => {
 		const now = shapeOf(value);
@@ -72,7 +84,6 @@ export function finishRecord<T extends object>(
 			? { obstacle: admission }
 			: { write: { ...admission.record, Lock: undefined }, admitted: admission };
 	};
-	const profile: TailKey = { driver: store.place, key };
 	const tail = tailFor(tails, profile, lock.Token);
 	// Check that the lock still has a sequence number for which the changes were logged, or the one that a replay sets.
 	// Any other number means that the holder may be running again and has renewed the lock.

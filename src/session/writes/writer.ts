@@ -132,9 +132,9 @@ export class Writer<T extends object> implements SessionWrites, QueueHost {
 				const tail = this.unsaved.collect(host.state, this.partOf(live.stable));
 				const redoPart = host.redo.issue();
 				this.changeTimes.collect(live.stable, redoPart?.data);
-				return redoPart !== undefined
-					? this.unsaved.withRedoPart(tail, redoPart, context.gate.migrationNames)
-					: tail;
+				const whole = redoPart ? this.unsaved.withRedoPart(tail, redoPart, context.gate.migrationNames) : tail;
+				const B = context.store.backendName;
+				return B !== undefined ? whole && { ...whole, B } : whole;
 			},
 			confirm: () => {
 				this.unsaved.confirm();

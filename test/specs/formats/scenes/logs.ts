@@ -1,8 +1,10 @@
 import { World } from "../../../../kit/cloud/world";
+import { BackendFactory } from "../../../../src";
+import { dataStoreBackend } from "../../../../src/backend/dataStore";
 import { StoredRecord } from "../../../../src/record/types";
 import { Generation, TAILS_NAME } from "../../../../src/wal/generation";
 import { holds, must, same, textOf } from "../../assertions";
-import { SETTLE_SECONDS, STORE } from "../../game";
+import { Game, SETTLE_SECONDS, STORE } from "../../game";
 import { Build } from "../../releases/builds";
 import { Inventory, MixedGame, plus } from "../../releases/mixedGame";
 import { recordEnd, Scene } from "../scene";
@@ -122,6 +124,13 @@ function failedOver(name: string, store?: string): Scene {
 	};
 }
 
+/** Starts a server on a backend that does not count as a DataStore. It uses another one, which a fixture can hold. */
+function onOtherBackend(world: World, build: Build): Game {
+	const traits = { isShared: true, isDataStore: false, usesHttp: true };
+	const backend: BackendFactory = (context) => dataStoreBackend({ ...context, store: "Elsewhere" }, {}, traits);
+	return new Game(world, { build, driver: { backend } }).attach();
+}
+
 export const LOGS: ReadonlyArray<Scene> = [
 	logged("log", 2, RICH, [
 		(data) => withFlags({ added: [true] })({ ...data, coins: 1, flags: { ...data.flags, off: undefined } }),
@@ -190,6 +199,26 @@ export const LOGS: ReadonlyArray<Scene> = [
 				return [server, [comparable(withoutPet(0)(withoutPet(5)(ZOO)))]];
 			}),
 		],
+	},
+	{
+		// The log names its backend, so a sweep of the same name on DataStores must leave it alone.
+		name: "log-of-other-backend",
+		since: 8,
+		isCure: true,
+		record: (build) => [
+			recordEnd("crash", (world) => {
+				const host = onOtherBackend(world, build);
+				world.wait(SETTLE_SECONDS);
+				host.set(host.join().profile, 500);
+				world.wait(7);
+				return [host.server, 500];
+			}),
+		],
+		read: (world, build) => {
+			new Game(world, { build }).attach();
+			world.wait(1800);
+			return onOtherBackend(world, build).joinUntilIn().profile.data.coins;
+		},
 	},
 	failedOver("log-in-outage"),
 	failedOver("log-in-outage-of-its-map", TAILS_NAME),
