@@ -23,6 +23,21 @@ function refusal(problem: string): UsageError {
 	);
 }
 
+/** Matches loopback hosts and the folders of Unix sockets. */
+const LOCAL_HOST = /^(localhost|127(\.\d+){3}|\[?::1\]?|(\/|%2F).*)$/i;
+
+/** Returns true if a PostgreSQL address leaves this machine, and does not say whether to use TLS. */
+function mayBeUnencrypted({ hostname, searchParams }: URL): boolean {
+	const { PGHOST, PGSSLMODE } = process.env;
+	const host = searchParams.get("host") || hostname || PGHOST || "localhost";
+	return !LOCAL_HOST.test(host) && !(searchParams.get("sslmode") || searchParams.get("ssl") || PGSSLMODE);
+}
+
+/** Returns the path in the address of a SQLite file. */
+export function fileOf(address: string): string {
+	return address.replace(/^file:(\/\/(?=\/))?/, "");
+}
+
 /** Parses a database address. Throws a `UsageError` for a suspicious one, without quoting it. */
 export function readAddress(text: string): Address {
 	if (text === ":memory:") return { kind: "memory", shown: text };
@@ -33,9 +48,14 @@ export function readAddress(text: string): Address {
 		if (url === undefined || [url.pathname, url.hash, ...url.searchParams.keys()].join().includes("@")) {
 			throw refusal("is not a valid URL. In a password, write / ? and # as %2F, %3F and %23");
 		}
+		if (mayBeUnencrypted(url)) {
+			throw new UsageError(
+				"the database's address has no sslmode, so the connection would not be encrypted. Append ?sslmode=verify-full, or on a private network without TLS ?sslmode=disable",
+			);
+		}
 		return { kind: "postgres", shown: `postgres://${url.host}${url.pathname.replace(/[\s;&].*|%20.*/, "")}` };
 	}
-	const path = text.replace(/^file:(\/\/(?=\/))?/, "");
+	const path = fileOf(text);
 	const doubt = DOUBTS.find(([sign]) => sign.test(path));
 	if (doubt === undefined) return { kind: "sqlite", shown: resolve(path) };
 	// Accept a suspicious name if the file exists, so that its records stay reachable.

@@ -1,15 +1,18 @@
 import { closeSync, openSync, readSync } from "node:fs";
+import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 
 /** The arguments, the environment or a file cannot be used. The message says why, for a person. */
-export class UsageError extends Error {}
+export class UsageError extends Error {
+	/** `replacements` correct the command line: each key is one of its arguments. */
+	public constructor(
+		message: string,
+		public readonly replacements?: ReadonlyMap<string, string>,
+	) {
+		super(message);
+	}
+}
 
 const MAX_FILE_MB = 10;
-
-/** Detects the encoding from the byte order mark, or else UTF-16 from a zero byte in the first character. */
-function encodingOf([first, second]: Buffer): string {
-	if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
-	return (first === 0xfe && second === 0xff) || first === 0 ? "utf-16be" : "utf-8";
-}
 
 /** Reads a file, enforcing the size limit as it goes, since a pipe has no size. */
 function readBytes(path: string): Buffer {
@@ -33,8 +36,7 @@ function readBytes(path: string): Buffer {
  */
 export function readText(path: string): string {
 	try {
-		const bytes = readBytes(path);
-		const text = new TextDecoder(encodingOf(bytes)).decode(bytes);
+		const text = legacyHookDecode(readBytes(path));
 		if (text.includes("\0")) throw new Error("it is not plain text. Save it as UTF-8, or a workbook as CSV UTF-8");
 		return text.replace(/\r\r\n|\r\n?/g, "\n");
 	} catch (error) {

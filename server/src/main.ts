@@ -2,7 +2,7 @@
 import { UsageError } from "./input.js";
 import { readCommand, USAGE } from "./options.js";
 import { serverEnv } from "./serverEnv.js";
-import { startServer } from "./server.js";
+import { openDatabase, startServer } from "./server.js";
 import { backUpSqlite } from "./sqlite.js";
 import { packageVersion } from "./version.js";
 
@@ -11,9 +11,15 @@ async function main(): Promise<void> {
 	// Only the user who runs the server may read the files that it makes.
 	process.umask(0o077);
 	const args = process.argv.slice(2);
-	const { env, warnings } = serverEnv(args, process.env);
-	for (const warning of warnings) process.stderr.write(`baton-server: ${warning}\n`);
-	const command = readCommand(args, env);
+	const command = readCommand(args, serverEnv(args, process.env));
+	if (command.kind === "init") {
+		const database = await openDatabase(command.database, (text) =>
+			process.stderr.write(`baton-server: ${text}\n`),
+		);
+		await database.close();
+		process.stdout.write(database.foundSchema === 0 ? "Made a new, empty database.\n" : "The database exists.\n");
+		return;
+	}
 	if (command.kind === "backup") {
 		process.stdout.write(`Copied ${backUpSqlite(command.database, command.to)} records to ${command.to}.\n`);
 		return;

@@ -15,6 +15,7 @@ export const USAGE = `baton-server                            stores records in 
   --max-rate <number>                   total requests per second (2000)
   --log-level <level>                   debug logs every request (info)
   --keep-days <number>                  how long a replaced version is kept (${KEEP_DAYS})
+  --init                                creates an empty database for a token that you already have, and exits
   --backup <new file>                   backs up the SQLite database, even while a server is using it, and exits
   --version                             prints the version
 
@@ -22,6 +23,8 @@ The variables can also be set in a .env file in this folder.`;
 
 export interface Options extends Tokens {
 	readonly database: string;
+	/** Whether to fail instead of creating an empty database. */
+	readonly mustExist?: boolean;
 	readonly keepDays?: number;
 	readonly host: string;
 	readonly port: number;
@@ -34,6 +37,7 @@ export interface Options extends Tokens {
 export type Command =
 	| { readonly kind: "help" | "version" }
 	| { readonly kind: "backup"; readonly database: string; readonly to: string }
+	| { readonly kind: "init"; readonly database: string }
 	| { readonly kind: "serve"; readonly options: Options };
 
 export const DATABASE_FILE = "baton.db";
@@ -58,7 +62,8 @@ export function readCommand(args: ReadonlyArray<string>, env: NodeJS.ProcessEnv)
 				"token-file": { type: "string" },
 				"previous-token-file": { type: "string" },
 				"read-token-file": { type: "string" },
-				"keep-days": { type: "string", default: String(KEEP_DAYS) },
+				"keep-days": { type: "string" },
+				init: { type: "boolean", default: false },
 				backup: { type: "string" },
 				version: { type: "boolean", default: false },
 				host: { type: "string", default: "127.0.0.1" },
@@ -78,6 +83,7 @@ export function readCommand(args: ReadonlyArray<string>, env: NodeJS.ProcessEnv)
 	}
 	if (values.help || values.version) return { kind: values.help ? "help" : "version" };
 	const { kind } = readAddress(values.database);
+	if (values.init) return { kind: "init", database: values.database };
 	if (values.backup !== undefined) {
 		if (kind !== "sqlite") throw new UsageError("--backup copies a SQLite file. For PostgreSQL, use pg_dump");
 		return { kind: "backup", database: values.database, to: values.backup };
@@ -88,9 +94,12 @@ export function readCommand(args: ReadonlyArray<string>, env: NodeJS.ProcessEnv)
 		host: values.host,
 		port: numberIn("port", values.port, 0, 65_535),
 		maxBodyBytes: Math.round(numberIn("max-body", values["max-body"], 0.001, 100) * 1_000_000),
-		keepDays: numberIn("keep-days", values["keep-days"], 1, 36_500),
+		keepDays: values["keep-days"] === undefined ? undefined : numberIn("keep-days", values["keep-days"], 1, 36_500),
 		maxRate: numberIn("max-rate", values["max-rate"], 1, 1_000_000),
 		logLevel: values["log-level"],
 	};
-	return { kind: "serve", options: { ...options, ...readTokens(values, env) } };
+	const tokens = readTokens(values, env);
+	// No game knows a first token, so no player can start over on an empty database that is created with it.
+	const isFirst = tokens.newTokenFile !== undefined && tokens.previousToken === undefined;
+	return { kind: "serve", options: { ...options, ...tokens, mustExist: !isFirst && kind !== "memory" } };
 }

@@ -1,6 +1,6 @@
 import pg from "pg";
 import { type Database, HOUR, type Row, type Rows, type Statement } from "./database.js";
-import { keepOld, migration, tables, VERSION_TABLE } from "./schema.js";
+import { keepOld, migration, NO_DATABASE, tables, VERSION_TABLE } from "./schema.js";
 
 const NOW = "CAST(extract(epoch FROM clock_timestamp()) * 1000 AS BIGINT)";
 
@@ -40,7 +40,7 @@ const STEPS = [
 const STATEMENT_MS = 9000;
 
 /** Creates or migrates the schema, without a timeout. Returns the version that it found. */
-async function migrate(config: pg.ClientConfig, warn: (text: string) => void): Promise<number> {
+async function migrate(config: pg.ClientConfig, warn: (text: string) => void, mustExist: boolean): Promise<number> {
 	const client = new pg.Client(config);
 	// Ignore the event, since the running query rejects too.
 	client.on("error", () => {});
@@ -55,6 +55,7 @@ async function migrate(config: pg.ClientConfig, warn: (text: string) => void): P
 		const found = Number(
 			(await has("baton_schema")) ? await ask("SELECT version FROM baton_schema") : await has("baton_versions"),
 		);
+		if (found === 0 && mustExist) throw new Error(NO_DATABASE);
 		const encoding = String(await ask("current_setting('server_encoding')"));
 		if (encoding !== "UTF8" && encoding !== "SQL_ASCII") {
 			const problem = `the encoding ${encoding} cannot hold all that players write. Use a database with ENCODING 'UTF8'`;
@@ -70,16 +71,17 @@ async function migrate(config: pg.ClientConfig, warn: (text: string) => void): P
 	}
 }
 
-/** Opens the PostgreSQL database at `url`, and creates or migrates its schema. */
+/** Opens the PostgreSQL database at `url`, and migrates its schema. Unless `mustExist`, creates a missing one. */
 export async function openPostgres(
 	url: string,
 	warn: (text: string) => void,
+	mustExist = false,
 	statementMs = STATEMENT_MS,
 ): Promise<Database> {
 	const types = new pg.TypeOverrides();
 	types.setTypeParser(pg.types.builtins.INT8, Number);
 	const config = { connectionString: url, types, connectionTimeoutMillis: 5000, application_name: "baton-server" };
-	const foundSchema = await migrate(config, warn);
+	const foundSchema = await migrate(config, warn, mustExist);
 	const pool = new pg.Pool({
 		...config,
 		max: 20,

@@ -177,6 +177,13 @@ export class Records {
 		};
 	}
 
+	/** Returns the days between the oldest and the newest replacement of a version. */
+	public async keptDays(): Promise<number> {
+		const text = "SELECT (SELECT max(ended) FROM baton_versions) - (SELECT min(ended) FROM baton_versions) AS span";
+		const [row] = await this.database.read({ text, values: [] });
+		return Number(row!.span) / (24 * HOUR);
+	}
+
 	/** Removes versions replaced over `days` ago, in batches, until `signal` aborts. Returns their number. */
 	public async purge(days = KEEP_DAYS, signal?: AbortSignal): Promise<number> {
 		const { database } = this;

@@ -29,6 +29,9 @@ export function keepOld(ended: string, removed: 0 | 1): string {
 	return `INSERT INTO baton_versions (${COMMON.join(", ")}, ended, removed) VALUES (${old}, ${ended}, ${removed});`;
 }
 
+export const NO_DATABASE =
+	"it is missing or empty, so every player would start over. Only if this is a new game, run the same command once with --init";
+
 export const VERSION_TABLE = [
 	"CREATE TABLE baton_schema (version INTEGER NOT NULL)",
 	"INSERT INTO baton_schema (version) VALUES (2)",

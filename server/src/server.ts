@@ -1,32 +1,56 @@
+import { writeFileSync } from "node:fs";
 import type { FastifyInstance } from "fastify";
 import { readAddress } from "./address.js";
 import type { Database } from "./database.js";
 import { makeHttp } from "./http.js";
 import type { Options } from "./options.js";
 import { openPostgres } from "./postgres.js";
-import { Records } from "./records.js";
+import { KEEP_DAYS, Records } from "./records.js";
 import { SCHEMA_VERSION } from "./schema.js";
 import { openSqlite } from "./sqlite.js";
 
-/** Opens the database and listens. The result's `close()` waits for running requests, then closes the database. */
-export async function startServer(options: Options): Promise<FastifyInstance> {
-	const { database, host, port } = options;
+/** Opens the database, and migrates its tables. Unless `mustExist`, creates what is missing. */
+export async function openDatabase(
+	database: string,
+	warn: (text: string) => void,
+	mustExist = false,
+): Promise<Database> {
 	const { kind, shown } = readAddress(database);
-	const early =
-		kind === "memory"
-			? ["the records are in memory, and are lost when the server stops. To keep them, pass a file to --database"]
-			: [];
-	let warn = (text: string): unknown => early.push(text);
-	let opened: Database;
 	try {
-		opened = await (kind === "postgres" ? openPostgres : openSqlite)(database, (text) => warn(text));
+		return await (kind === "postgres" ? openPostgres : openSqlite)(database, warn, mustExist);
 	} catch (error) {
 		const { message, code } = error as NodeJS.ErrnoException;
 		throw new Error(
 			`the database ${shown} cannot be used: ${message === "" ? String(code) : message}. Check --database or BATON_DATABASE`,
 		);
 	}
-	const app = makeHttp(new Records(opened), options);
+}
+
+/** Throws if the default of `--keep-days` would delete versions that an earlier start was told to keep. */
+async function checkKeptDays(records: Records): Promise<void> {
+	const days = Math.ceil(await records.keptDays());
+	if (days <= KEEP_DAYS + 1) return;
+	await records.close();
+	throw new Error(
+		`the database has versions of ${days} days, and the default keeps only ${KEEP_DAYS}. Start with your earlier --keep-days, or to delete the older ones, with --keep-days ${KEEP_DAYS}`,
+	);
+}
+
+/** Opens the database and listens. The result's `close()` waits for running requests, then closes the database. */
+export async function startServer(options: Options): Promise<FastifyInstance> {
+	const { database, host, port, token, newTokenFile } = options;
+	const { kind, shown } = readAddress(database);
+	const early =
+		kind === "memory"
+			? ["the records are in memory, and are lost when the server stops. To keep them, pass a file to --database"]
+			: [];
+	let warn = (text: string): unknown => early.push(text);
+	const opened = await openDatabase(database, (text) => warn(text), options.mustExist);
+	const records = new Records(opened);
+	if (options.keepDays === undefined) await checkKeptDays(records);
+	// Store a new token only now. After a start that failed, the next one must count as the first again.
+	if (newTokenFile !== undefined) writeFileSync(newTokenFile, `${token}\n`, { mode: 0o600, flag: "wx" });
+	const app = makeHttp(records, options);
 	warn = (text) => app.log.warn(text);
 	const { foundSchema } = opened;
 	const done = foundSchema === SCHEMA_VERSION ? "opened the database" : "migrated the database";

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { readEnvFile } from "./envFile.js";
-import { readText, UsageError } from "./input.js";
+import { UsageError } from "./input.js";
 import { DATABASE_FILE } from "./options.js";
-import { TOKEN_FILE } from "./tokens.js";
+import { TOKEN_FILE, tokenIn } from "./tokens.js";
 
 /** The server's variables, each with its option, and the file that the server makes if it has neither. */
 const VARIABLES: ReadonlyArray<readonly [name: string, option: string, file?: string]> = [
@@ -13,36 +13,23 @@ const VARIABLES: ReadonlyArray<readonly [name: string, option: string, file?: st
 	["BATON_READ_TOKEN", "--read-token-file"],
 ];
 
-export interface ServerEnv {
-	readonly env: NodeJS.ProcessEnv;
-	readonly warnings: ReadonlyArray<string>;
-}
-
 /**
- * Merges `.env` into the environment. It never overrides an existing default database or token file, since the server
- * would then start on empty data. Throws a `UsageError`.
+ * Merges `.env` into the environment. Throws a `UsageError` if it contradicts the default database or token file:
+ * obeying it would move a running game to another database, and ignoring it would keep a token that was to be replaced.
  */
-export function serverEnv(args: ReadonlyArray<string>, given: NodeJS.ProcessEnv): ServerEnv {
-	const isGiven = (name: string, option: string): boolean =>
-		given[name] !== undefined || args.some((arg) => arg.split("=")[0] === option);
+export function serverEnv(args: ReadonlyArray<string>, given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 	const env = { ...given };
-	let written: NodeJS.ProcessEnv;
-	try {
-		written = readEnvFile(".env");
-	} catch (error) {
-		// Fail instead of creating an empty database, since the unreadable file may name the real one.
-		const hasDatabase = isGiven("BATON_DATABASE", "--database") || existsSync(DATABASE_FILE);
-		const asksOnly = args.includes("--help") || args.includes("--version");
-		if (!(error instanceof UsageError) || !(hasDatabase || asksOnly)) throw error;
-		return { env, warnings: [`.env is ignored: ${error.message}`] };
-	}
-	const warnings: Array<string> = [];
+	const written = args.includes("--help") || args.includes("--version") ? {} : readEnvFile(".env");
 	for (const [name, option, file] of VARIABLES) {
 		const value = written[name];
-		if (value === undefined || value === "" || isGiven(name, option)) continue;
+		const isGiven = given[name] !== undefined || args.some((arg) => arg.split("=")[0] === option);
+		if (value === undefined || value === "" || isGiven) continue;
 		if (file === undefined || !existsSync(file)) env[name] = value;
-		else if (file === TOKEN_FILE ? !readText(file).includes(value) : resolve(value) !== resolve(file))
-			warnings.push(`${name} in .env is ignored, since ${file} exists. To use it, move that file away`);
+		else if (file === TOKEN_FILE ? tokenIn(file) !== value.trim() : resolve(value) !== resolve(file)) {
+			throw new UsageError(
+				`${name} in .env differs from ${file}, which exists. To go on with that file, remove the line. To use the line, move the file away`,
+			);
+		}
 	}
-	return { env, warnings };
+	return env;
 }

@@ -1,8 +1,9 @@
 import { closeSync, existsSync, fsyncSync, openSync, renameSync, rmSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import Sqlite from "libsql";
+import { fileOf } from "./address.js";
 import { type Database, HOUR, type Rows, type Statement, type Table } from "./database.js";
-import { keepOld, migration, tables, VERSION_TABLE } from "./schema.js";
+import { keepOld, migration, NO_DATABASE, tables, VERSION_TABLE } from "./schema.js";
 
 /** Triggers also run in the operator's `sqlite3`, which may be too old for `unixepoch('subsec')`. */
 const NOW = "CAST(round((julianday('now') - 2440587.5) * 86400000) AS INTEGER)";
@@ -66,8 +67,9 @@ async function whenUnlocked<T>(work: () => T): Promise<T> {
 	}
 }
 
-/** Opens the SQLite file at `path`, and creates or migrates its schema. */
-export function openSqlite(path: string, warn: (text: string) => void = () => {}): Database {
+/** Opens the SQLite file at `path`, and migrates its schema. Unless `mustExist`, creates what is missing. */
+export function openSqlite(path: string, warn: (text: string) => void = () => {}, mustExist = false): Database {
+	if (mustExist && !existsSync(fileOf(path))) throw new Error(NO_DATABASE);
 	const file = new Sqlite(path, { timeout: BUSY_MS });
 	file.exec("PRAGMA journal_mode = WAL");
 	// An answered write survives a power cut.
@@ -108,6 +110,7 @@ export function openSqlite(path: string, warn: (text: string) => void = () => {}
 				? run({ text: "SELECT version FROM baton_schema", values: [] })[0]?.version
 				: has("baton_versions"),
 		);
+		if (found === 0 && mustExist) throw new Error(NO_DATABASE);
 		for (const text of migration(found, STEPS)) file.exec(text);
 		return found;
 	});

@@ -1,5 +1,5 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { readText, UsageError } from "./input.js";
 
 export interface Tokens {
@@ -8,7 +8,7 @@ export interface Tokens {
 	/** A second token with full access, for clients that have not switched to `token` yet. */
 	readonly previousToken?: string;
 	readonly readToken?: string;
-	/** The file that was made for a new token, if any. */
+	/** The file in which a new token must be stored, if it is new. */
 	readonly newTokenFile?: string;
 }
 
@@ -24,7 +24,8 @@ function checked(source: string, text: string): string {
 	throw new UsageError(`the token in ${source} must be one line of at least ${MIN_LENGTH} random ASCII characters`);
 }
 
-function fromFile(path: string): string {
+/** Reads a token file. Throws a `UsageError`. */
+export function tokenIn(path: string): string {
 	// Lines above the token may be comments.
 	return checked(
 		path,
@@ -35,21 +36,26 @@ function fromFile(path: string): string {
 }
 
 /**
- * Returns the tokens of the environment, or else of the files. Without any, a new one goes into `baton.token`. Throws a
- * `UsageError`.
+ * Returns the tokens of the files, or else of the environment. Without any, the token is new. Throws a `UsageError`.
  */
 export function readTokens(files: TokenFiles, env: NodeJS.ProcessEnv): Tokens {
 	const optional = (name: string, file: string | undefined): string | undefined => {
+		if (file !== undefined) return tokenIn(file);
 		const text = env[name] ?? "";
-		if (text !== "") return checked(name, text);
-		return file === undefined ? undefined : fromFile(file);
+		return text === "" ? undefined : checked(name, text);
 	};
 	const previousToken = optional("BATON_PREVIOUS_TOKEN", files["previous-token-file"]);
 	const readToken = optional("BATON_READ_TOKEN", files["read-token-file"]);
 	const [given, file] = [env.BATON_TOKEN, files["token-file"]];
 	const isNew = given === undefined && file === undefined && !existsSync(TOKEN_FILE);
-	if (isNew) writeFileSync(TOKEN_FILE, `${randomBytes(32).toString("base64url")}\n`, { mode: 0o600, flag: "wx" });
-	const token = given === undefined ? fromFile(file ?? TOKEN_FILE) : checked("BATON_TOKEN", given);
+	let token = randomBytes(32).toString("base64url");
+	if (!isNew)
+		token = given === undefined || file !== undefined ? tokenIn(file ?? TOKEN_FILE) : checked("BATON_TOKEN", given);
+	if (token === previousToken) {
+		throw new UsageError(
+			`the token is the same as the previous one. Give a new one, or to have one made, move ${TOKEN_FILE} away`,
+		);
+	}
 	if (readToken !== undefined && [token, previousToken].includes(readToken)) {
 		throw new UsageError("the read-only token is the same as a token that can write. Give it a different value");
 	}

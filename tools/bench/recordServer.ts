@@ -5,7 +5,7 @@ import type { Database } from "../../server/src/database.ts";
 import { Records } from "../../server/src/records.ts";
 import { openSqlite } from "../../server/src/sqlite.ts";
 import { TestPostgres } from "../host/postgres.ts";
-import { newFile, ServerProcess, TOKEN } from "../host/recordServer.ts";
+import { initialized, newFile, ServerProcess, TOKEN } from "../host/recordServer.ts";
 import type { Measured } from "./limits.ts";
 
 /** Game servers that write at once, each as fast as it is answered. */
@@ -97,7 +97,7 @@ async function measure(
 	newPlace: () => string | Promise<string>,
 	open: (place: string) => Database | Promise<Database>,
 ): Promise<ServerRate> {
-	const process = await ServerProcess.start(await newPlace(), ["--max-rate", "1000000"]);
+	const process = await ServerProcess.start(await initialized(await newPlace()), ["--max-rate", "1000000"]);
 	const agent = new Agent({ keepAlive: true });
 	const server = await requestsPerSecond(overHttp(process.url, agent)).finally(async () => {
 		agent.destroy();

@@ -80,7 +80,7 @@ export async function benchServerScale(progress: (text: string) => void): Promis
 			const database =
 				name === "SQLite"
 					? openSqlite(newFile())
-					: await openPostgres(await postgres.newPlace(), () => {}, 600_000);
+					: await openPostgres(await postgres.newPlace(), () => {}, false, 600_000);
 			await fill(database, count);
 			// As autovacuum would have by now.
 			if (name === "PostgreSQL") await database.write({ text: "VACUUM ANALYZE", values: [] });

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
-import { startServer } from "../../server/src/server.ts";
+import { openDatabase, startServer } from "../../server/src/server.ts";
 import { fromRoot } from "../lib/root.ts";
 import { TestPostgres } from "./postgres.ts";
 
@@ -69,6 +69,12 @@ export function quietOptions(database: string) {
 	};
 }
 
+/** Creates the tables in `database`, as `baton-server --init` does, and returns it. */
+export async function initialized(database: string): Promise<string> {
+	await (await openDatabase(database, () => {})).close();
+	return database;
+}
+
 /** A record server as a process of its own. */
 export class ServerProcess {
 	private constructor(
@@ -76,7 +82,7 @@ export class ServerProcess {
 		private readonly child: ChildProcess,
 	) {}
 
-	/** Starts it, and waits until it listens. */
+	/** Starts it on an existing database, and waits until it listens. */
 	public static async start(database: string, options: ReadonlyArray<string> = []): Promise<ServerProcess> {
 		const main = fromRoot("server", "src", "main.ts");
 		const args = ["--import", "tsx", main, "--database", database, "--port", "0", ...options];
@@ -122,7 +128,7 @@ const KILLS = 3;
  * server in this process, which lets them wait while there is none. The write at which it is killed has no answer.
  */
 async function startKilled(): Promise<string> {
-	const database = newFile();
+	const database = await initialized(newFile());
 	const launch = async (): Promise<ServerProcess> => {
 		const started = await ServerProcess.start(database);
 		started.unref();

@@ -354,13 +354,10 @@ test("the server reads .env, but leaves no database or token of its own for it",
 	save(".env", "BATON_DATABASE: game.db\n");
 	assert.throws(() => serverEnv([], {}), /line 1/);
 	save(".env", "BATON_DATABASE=game.db\nBATON_TOKEN=hush\nROBLOX_UNIVERSE_ID=1\n");
-	assert.deepEqual(serverEnv([], {}), { env: { BATON_DATABASE: "game.db", BATON_TOKEN: "hush" }, warnings: [] });
-	assert.deepEqual(serverEnv(["--token-file=t"], { BATON_DATABASE: "other.db" }).env, { BATON_DATABASE: "other.db" });
+	assert.deepEqual(serverEnv([], {}), { BATON_DATABASE: "game.db", BATON_TOKEN: "hush" });
+	assert.deepEqual(serverEnv(["--token-file=t"], { BATON_DATABASE: "other.db" }), { BATON_DATABASE: "other.db" });
 	save("baton.db", "");
-	save("baton.token", "hush\n");
-	const { env, warnings } = serverEnv([], {});
-	assert.deepEqual([env, warnings.length], [{}, 1]);
-	assert.match(warnings[0]!, /BATON_DATABASE in .env is ignored, since baton.db exists/);
+	assert.throws(() => serverEnv([], {}), /BATON_DATABASE in .env differs from baton.db/);
 });
 
 test("all requests and serials that a write touches are named", () => {

@@ -10,7 +10,14 @@ import { Records } from "../../../server/src/records.ts";
 import { startServer } from "../../../server/src/server.ts";
 import { openSqlite } from "../../../server/src/sqlite.ts";
 import { databases } from "../../../tools/host/databases.ts";
-import { newPlace, quietOptions, ServerProcess, sharedPostgres, TOKEN } from "../../../tools/host/recordServer.ts";
+import {
+	initialized,
+	newPlace,
+	quietOptions,
+	ServerProcess,
+	sharedPostgres,
+	TOKEN,
+} from "../../../tools/host/recordServer.ts";
 import { AS_NEW, rootOf, runSql, send, shellOf, until } from "../../../tools/host/serverClient.ts";
 
 const SEED = process.env.BATON_SEED ?? "1";
@@ -35,7 +42,7 @@ for (const kind of databases) {
 		`${kind}: every answered write is stored, whatever fails (seed ${SEED})`,
 		{ skip: process.platform !== "linux" },
 		async () => {
-			const database = await newPlace(kind);
+			const database = await initialized(await newPlace(kind));
 			const start = () => ServerProcess.start(database, ["--max-rate", "1000000"]);
 			let server = await start();
 			const answered: Array<{ key: string; id: string }> = [];
@@ -157,7 +164,12 @@ test(
 	WITH_POSTGRES,
 	async () => {
 		const place = await newPlace("postgres");
-		const database = await openPostgres(place + encodeURIComponent(" -c synchronous_commit=off"), () => {}, 1000);
+		const database = await openPostgres(
+			place + encodeURIComponent(" -c synchronous_commit=off"),
+			() => {},
+			false,
+			1000,
+		);
 		assert.deepEqual(await database.read({ text: "SHOW synchronous_commit", values: [] }), [
 			{ synchronous_commit: "on" },
 		]);

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test, type TestContext } from "node:test";
 import { readAddress } from "../../../server/src/address.ts";
@@ -153,7 +153,8 @@ for (const kind of databases) {
 			// A new host lacks the old one's roles.
 			if (kind === "postgres") await runSql(live, "DROP OWNED BY reader; DROP ROLE reader");
 			// A scheduled backup that finds no database has to leave the last one alone.
-			assert.notEqual((await attempt(backUp, `${live}_lost`)).code, 0);
+			for (const lost of [`${live}_lost`, ""]) assert.notEqual((await attempt(backUp, lost)).code, 0);
+			assert.equal(statSync(join(folder, kind === "sqlite" ? "backup.db" : "backup.dump")).mode & 0o077, 0);
 			await ask("PUT", "/records/s/g/later", AS_NEW, '{"value":3}');
 			await server.close();
 			await run(restores[index]!);
@@ -245,15 +246,11 @@ test("token files are read as people save them", () => {
 		return readTokens({ "token-file": file }, {}).token;
 	};
 	const text = `\ufeff# Record server\r\n\r\n  ${TOKEN} \r\n\r\n`;
-	for (const bytes of [
-		text,
-		Buffer.from(text, "utf16le"),
-		Buffer.from(text, "utf16le").swap16(),
-		Buffer.from(TOKEN, "utf16le"),
-	]) {
+	for (const bytes of [text, Buffer.from(text, "utf16le"), Buffer.from(text, "utf16le").swap16()]) {
 		assert.equal(tokenIn(bytes), TOKEN);
 	}
-	for (const bad of [`${TOKEN}\n${TOKEN}`, `“${TOKEN}”`]) assert.throws(() => tokenIn(bad), UsageError);
+	for (const bad of [`${TOKEN}\n${TOKEN}`, `“${TOKEN}”`, Buffer.from(TOKEN, "utf16le")])
+		assert.throws(() => tokenIn(bad), UsageError);
 	assert.throws(() => readTokens({}, { BATON_TOKEN: TOKEN, BATON_READ_TOKEN: TOKEN }), UsageError);
 });
 

@@ -12,6 +12,7 @@ import { openSqlite } from "../../../server/src/sqlite.ts";
 import { readTokens } from "../../../server/src/tokens.ts";
 import { databases } from "../../../tools/host/databases.ts";
 import {
+	initialized,
 	newFile,
 	newPlace,
 	quietOptions,
@@ -137,7 +138,7 @@ test("requests without the token, without a condition, too large or too many are
 
 // Windows has no signal that asks a process to stop.
 test("a stop answers what has begun, and loses nothing", { skip: process.platform === "win32" }, async () => {
-	const database = await newPlace("sqlite");
+	const database = await initialized(await newPlace("sqlite"));
 	const server = await ServerProcess.start(database);
 	const puts = Array.from({ length: 50 }, (_, index) =>
 		send("PUT", `${server.url}/records/s/g/${index}`, AS_NEW, bodyOf(index)).then(
