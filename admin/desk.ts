@@ -14,7 +14,6 @@ import { DeskOptions, DeskStore } from "./deskStore";
 import { Eraser } from "./erase";
 import { toIso } from "./isoTime";
 import { askHolderToSave, lookOf, lookUp, MessageName } from "./look";
-import { warnOfNewKey } from "./newKey";
 import { Sparse, SparseLook } from "./protocol";
 import { reopen } from "./reopen";
 import { preview, recordAt, restoreSnapshot } from "./restore";
@@ -115,8 +114,15 @@ export class Desk {
 	 * Sends a message that the game has defined by `driver.message`. It waits in the record; a server that has the player
 	 * applies it within seconds, otherwise the next load does. Errors: see {@link send}.
 	 */
-	public send(who: number | string, name: string, value: unknown, id?: string, create?: boolean): Result<Sent> {
-		return this.sendBy(send, who, { name, value, id, create });
+	public send(
+		who: number | string,
+		name: string,
+		value: unknown,
+		id?: string,
+		create?: boolean,
+		isUnaddressed?: boolean,
+	): Result<Sent> {
+		return this.sendBy(send, who, { name, value, id, create, isUnaddressed });
 	}
 
 	/** Sends a message to ProfileStore's `MessageHandler` or ProfileService's `GlobalUpdates`. Errors: see {@link sendToHandler}. */
@@ -195,9 +201,7 @@ export class Desk {
 				(id !== undefined ? checkName("the id of a message", id) : undefined);
 			if (problem !== undefined) return err(new BatonError("invalid_data", `Baton: ${problem}`));
 			const time = this.at.learnTime();
-			const sent = time.success ? sender(this.at, key, request, time.value) : time;
-			if (sent.success && !sent.value.hasRecord && request.create === undefined) warnOfNewKey(this.at, key);
-			return sent;
+			return time.success ? sender(this.at, key, request, time.value) : time;
 		});
 	}
 
@@ -222,7 +226,13 @@ export class Desk {
 	}
 
 	private targetAt(key: string, unixSeconds: number, options: RestoreOptions): Result<Target> {
-		const { id = this.at.platform.http.GenerateGUID(false), versionAt, abandonTransaction } = options;
+		const {
+			id = this.at.platform.http.GenerateGUID(false),
+			versionAt,
+			abandonTransaction,
+			senders,
+			evenIfErased,
+		} = options;
 		const problem = checkName("the id of a restore", id);
 		if (problem !== undefined) return err(new BatonError("invalid_data", `Baton: ${problem}`));
 		const found = recordAt(this.at, key, unixSeconds, abandonTransaction);
@@ -232,6 +242,6 @@ export class Desk {
 			const message = `Baton: the previewed version of "${key}", from ${toIso(versionAt)}, has been overwritten. Nothing was changed; preview again`;
 			return err(new BatonError("not_found", message, { store: this.at.store.name, key }));
 		}
-		return ok({ snapshot: found.value, id });
+		return ok({ snapshot: { ...found.value, senders }, id, evenIfErased });
 	}
 }

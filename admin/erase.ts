@@ -49,7 +49,10 @@ export class Eraser {
 		const found = [...slots.value].sort(([a], [b]) => a < b);
 		if (main.value !== undefined) found.unshift([key.value, main.value]);
 		const effects = withSerials(desk, effectsOfErasing(found.mapFiltered(([, { value }]) => recordIn(value))));
-		return ok({ ...effects, now: lookOf(desk, key.value, main.value), records: found.map(([each]) => each) });
+		const records = found.map(([each]) => each);
+		const times = found.mapFiltered(([, { info }]) => info.updatedTime);
+		const writtenAt = times.isEmpty() ? undefined : math.max(...times);
+		return ok({ ...effects, now: lookOf(desk, key.value, main.value), records, writtenAt });
 	}
 
 	/** Yields. Errors: `invalid_key`, `unsupported`, `roblox`. */

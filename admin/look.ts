@@ -19,6 +19,7 @@ import {
 	readThrough,
 	recordIn,
 	Result,
+	senderOf,
 	sentIds,
 	shapeOf,
 	staleAfter,
@@ -73,7 +74,7 @@ export function usedAtIn(value: unknown, { id, toHandler }: MessageName): number
 }
 
 export function messageOf({ Id, Name, Value, Tx }: StoredMessage): WaitingMessage {
-	return { ...partsOfId(Id), name: Name, value: Value, isBound: Tx !== undefined };
+	return { ...partsOfId(Id), name: Name, value: Value, isBound: Tx !== undefined, from: senderOf(Id) };
 }
 
 /** Returns the messages that wait for a record's handlers, if there are any. Pure. */

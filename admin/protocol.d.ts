@@ -7,7 +7,7 @@ export interface Reads {
 	versions(args: Who & { limit: number }): ReadonlyArray<Omit<Types.Version, "createdAt"> & { createdTime: number }>;
 	dataAt(args: Who & { at: number }): unknown;
 	/** Previews a restore, or an undo if `at` is omitted. */
-	preview(args: Who & { at?: number; id?: string; abandonTransaction?: string }): Sparse<Types.RestorePreview>;
+	preview(args: RestoreArguments & { at?: number }): Sparse<Types.RestorePreview>;
 	previewErase(args: { who: number }): Sparse<Types.ErasePreview>;
 	previewSweep(args: SweepArguments): Types.Swept;
 }
@@ -15,7 +15,7 @@ export interface Reads {
 /** The calls that may change records. The audit log records each one's name, arguments and result. */
 export interface Writes {
 	send(args: Who & SendArguments): Types.Sent;
-	restore(args: Who & { at: number; id: string; abandonTransaction?: string; versionAt?: number }): Types.Restored;
+	restore(args: RestoreArguments & { at: number; id: string; versionAt?: number }): Types.Restored;
 	undo(args: Who & { id?: string }): Types.Restored;
 	reopen(args: Who & { to?: Types.Recipient }): Types.Reopened;
 	erase(args: { who: number; purge?: boolean; id?: string }): Types.Erased;
@@ -41,6 +41,8 @@ export interface Opening {
 export type Answer<T> =
 	| { readonly value: T; readonly error?: undefined }
 	| { readonly error: { readonly kind: string; readonly message: string; readonly refusal?: string } };
+
+type RestoreArguments = Who & Omit<Types.RestoreOptions, "versionAt">;
 
 interface Who {
 	/** A user id or a key. */

@@ -1,5 +1,6 @@
 import {
 	BatonError,
+	erasedSince,
 	err,
 	gameDataIn,
 	isAmong,
@@ -37,7 +38,11 @@ export function recordAt(desk: DeskStore, key: string, unixSeconds: number, aban
 	if (!found.success) return found;
 	if (found.value !== undefined) return ok(found.value);
 	const { name: store } = desk.store;
-	const message = `Baton: store "${store}" has no version of "${key}" at or before ${toIso(unixSeconds)}, so nothing was restored. Choose a time that baton versions lists. To reset the player instead, use baton erase`;
+	const reset =
+		desk.keys.userOf(key) !== undefined
+			? "the player instead, use baton erase"
+			: "the key instead, call driver.erase in the game";
+	const message = `Baton: store "${store}" has no version of "${key}" at or before ${toIso(unixSeconds)}, so nothing was restored. Choose a time that baton versions lists. To reset ${reset}`;
 	return err(new BatonError("not_found", message, { store, key }));
 }
 
@@ -73,10 +78,16 @@ function misfit(desk: DeskStore, key: string, { record }: Snapshot, stored: unkn
 	return new BatonError("unsupported", message, { store: desk.store.name, key, retryable: false });
 }
 
-/** What {@link restoreSnapshot} would do. Writes nothing. Yields. Errors: `unsupported`, `roblox`. */
-export function preview(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Sparse<RestorePreview>> {
+/** What {@link restoreSnapshot} would do. Writes nothing. Yields. Errors: `not_found`, `unsupported`, `roblox`. */
+export function preview(
+	desk: DeskStore,
+	key: string,
+	{ snapshot, id, evenIfErased }: Target,
+): Result<Sparse<RestorePreview>> {
 	const found = desk.store.readRetried(key);
 	if (!found.success) return found;
+	if (evenIfErased !== true && shapeOf(found.value?.value).kind === "nothing")
+		return err(erasedSince(desk.store.name, key));
 	const current = recordIn(found.value?.value);
 	const repeated = current?.Meta.RestoreIds?.includes(id) === true;
 	const problem = repeated ? undefined : misfit(desk, key, snapshot, found.value?.value);
@@ -95,7 +106,11 @@ export function preview(desk: DeskStore, key: string, { snapshot, id }: Target):
  * Restores a snapshot's data, once per `id`. Asks any holder to release the lock, which kicks its player, and takes the
  * lock after 20 s without a response. Yields. Errors: `roblox`, and those of an unfinished trade or transaction.
  */
-export function restoreSnapshot(desk: DeskStore, key: string, { snapshot, id }: Target): Result<Restored> {
+export function restoreSnapshot(
+	desk: DeskStore,
+	key: string,
+	{ snapshot, id, evenIfErased }: Target,
+): Result<Restored> {
 	const time = desk.learnTime();
 	if (!time.success) return time;
 	const shard = shardOf(desk, key);
@@ -126,7 +141,7 @@ export function restoreSnapshot(desk: DeskStore, key: string, { snapshot, id }: 
 	}, isUnmoved(snapshot.record));
 	const context = { ...desk.context([]), store };
 	const resolver = takeOver(desk, context, key);
-	const done = restore(context, { key, snapshot, id, whenFree: (attempt) => resolver.run(attempt) });
+	const done = restore(context, { key, snapshot, id, evenIfErased, whenFree: (attempt) => resolver.run(attempt) });
 	if (done.success) {
 		const { record, replaced, isRepeated } = done.value;
 		const first = isRepeated ? firstResult(desk, key, id) : ok(undefined);

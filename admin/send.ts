@@ -8,10 +8,12 @@ export interface SendRequest {
 	readonly name: string;
 	readonly value: unknown;
 	readonly id?: string;
-	/** Whether to send to a key without a record. By default it does, unless the key looks like a mistyped user id. */
+	/** Whether to send to a key without a record. Default: false. */
 	readonly create?: boolean;
 	/** For a message to a handler: whether to send it even to a record that a `DataDriver` has imported or created. */
 	readonly evenIfImported?: boolean;
+	/** True if the operator has not said whether a `DataDriver` or a handler reads the message. */
+	readonly isUnaddressed?: boolean;
 }
 
 /** What a send with this id finds in a stored value. Pure. */
@@ -31,14 +33,22 @@ function found(key: string, value: unknown, id: string | undefined, now: number)
 	};
 }
 
+/** Returns the error for a shared record, which does not show whether a driver or a handler reads its messages. */
+function unknownRecipient(store: string, key: string): BatonError {
+	const message =
+		`Baton: nothing was sent: "${key}" in store "${store}" is shared with ProfileStore or ProfileService. For a ` +
+		"MessageHandler or GlobalUpdates, add --to handler. For a DataDriver, add --to driver (the option sendTo)";
+	return new BatonError("invalid_record", message, { store, key, retryable: false });
+}
+
 /**
  * Sends a message as a game server does, and returns the state of the record. `now` is the store's time. Yields.
- * Errors: `not_found`, and those of `Message.send`.
+ * Errors: `not_found`, `invalid_record`, and those of `Message.send`.
  */
 export function send(
 	desk: DeskStore,
 	key: string,
-	{ name, value, id, create }: SendRequest,
+	{ name, value, id, create, isUnaddressed }: SendRequest,
 	now: number,
 ): Result<Sent> {
 	const userId = desk.keys.userOf(key);
@@ -52,8 +62,8 @@ export function send(
 		if (change.write === undefined) return undefined;
 		// The id was already sent to a handler, which the inbox's own deduplication does not see.
 		if (seen.sent!.repeated) return used;
-		const refusal = sent.hasRecord ? undefined : refusalOfNewKey(desk, key, create);
-		if (refusal !== undefined) return refusal;
+		if (!sent.hasRecord && create !== true) return refusalOfNewKey(desk, key);
+		if (sent.isShared === true && isUnaddressed === true) return unknownRecipient(desk.store.name, key);
 		seen.hasWritten = true;
 		return undefined;
 	});

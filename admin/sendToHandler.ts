@@ -134,8 +134,8 @@ export function sendToHandler(desk: DeskStore, key: string, request: SendRequest
 			}
 			const record = write ?? (value as RawRecord);
 			const hasRecord = record.Data !== undefined;
-			const unknown = write !== undefined && !hasRecord ? refusalOfNewKey(desk, key, create) : undefined;
-			if (unknown !== undefined) return { report: err(unknown) };
+			if (write !== undefined && !hasRecord && create !== true)
+				return { report: err(refusalOfNewKey(desk, key)) };
 			// After a write attempt, the stored id may be this call's own, so it must not count as a repeat.
 			const usedAt = knownAs !== undefined && !hasWritten ? partsOfId(knownAs).sentAt : undefined;
 			const sent: Sent = { key, hasRecord, ...presenceOf(record, now), repeated: usedAt !== undefined, usedAt };

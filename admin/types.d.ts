@@ -121,6 +121,8 @@ export interface WaitingMessage {
 	readonly id?: string;
 	/** Whether it belongs to a transaction that is not finished. */
 	readonly isBound: boolean;
+	/** The key of the record that sent it with `ctx.send`, if that is in the same store and has at most 31 bytes. */
+	readonly from?: string;
 }
 
 export interface Version {
@@ -152,9 +154,18 @@ export interface RestoreOptions {
 	readonly versionAt?: Time;
 	/** The token of a trade to treat as aborted if its outcome is lost. The `unresolved_transaction` error gives it. */
 	readonly abandonTransaction?: string;
+	/**
+	 * Keys that you restore to the same time, which must be a full UTC hour. Their later gifts are taken back even if
+	 * they still wait. A preview's `waiting` names the senders.
+	 */
+	readonly senders?: ReadonlyArray<string>;
+	/**
+	 * Whether to restore a key that has no record now. Default: false, since its user may have asked for the erasure.
+	 */
+	readonly evenIfErased?: boolean;
 }
 
-/** The messages that the player still gets after a restore, which removes none. Empty lists are omitted. */
+/** The messages that the player still gets after a restore. Empty lists are omitted. */
 export interface StillWaiting {
 	/** The messages for a `DataDriver`: those that wait now, and those that were waiting in the restored version. */
 	readonly waiting?: ReadonlyArray<WaitingMessage>;
@@ -196,6 +207,8 @@ export interface ErasePreview extends EscrowEffects {
 	readonly now: Look;
 	/** The keys that would be removed, with save slots and copies for undo. */
 	readonly records: ReadonlyArray<string>;
+	/** The last write of any of those keys. */
+	readonly writtenAt?: Time;
 }
 
 export interface Erased extends EscrowEffects {

@@ -23,6 +23,7 @@ type FirstResult = NonNullable<Restored["first"]>;
 export interface Target {
 	readonly snapshot: Snapshot;
 	readonly id: string;
+	readonly evenIfErased?: boolean;
 }
 
 /** Returns an undo copy's key. It looks like a save slot, so that any erasure of the user deletes it too. Pure. */

@@ -23,7 +23,7 @@ export { HttpRequest, HttpResponse, HttpSecret, HttpsService, Platform, TaskLibr
 export { DataGate, GatedData } from "./record/dataGate";
 export { admissionOf, Obstacle, RecordRules } from "./record/admission";
 export { isKept } from "./record/inbox/inbox";
-export { hasRoomFor, isAmong, messageId, withIds } from "./record/inbox/messageIds";
+export { hasRoomFor, isAmong, messageId, senderOf, withIds } from "./record/inbox/messageIds";
 export { MessageRules } from "./record/inbox/messageRules";
 export { gameDataIn, requestsIn } from "./record/openRequests";
 export { staleAfter } from "./record/ownership";
@@ -43,7 +43,7 @@ export { erase, EraseContext, listJournals, slotsOf } from "./repair/erase";
 export { withoutWipedKeys } from "./backend/wipedKeys";
 export { listVersions } from "./repair/history";
 export { purchaseIdsOf, withTagsOf } from "./repair/metaTags";
-export { restore, Restored, standInFor, withDataOf } from "./repair/restore";
+export { erasedSince, restore, Restored, standInFor, withDataOf } from "./repair/restore";
 export { Snapshot, snapshotAt } from "./repair/snapshot";
 export { err, ok, Result } from "./result";
 export { sessionTopic, SharedRecord, TIMES } from "./shareWith/format";

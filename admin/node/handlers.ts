@@ -39,7 +39,7 @@ export const HANDLERS: Handlers = {
 	send: (desk, { who, message, value, id, create, to, evenIfImported }) =>
 		to === "handler"
 			? desk.sendToHandler(who, message, value, id, create, evenIfImported)
-			: desk.send(who, message, value, id, create),
+			: desk.send(who, message, value, id, create, to === undefined),
 	restore: (desk, args) => desk.restore(args.who, args.at, args),
 	undo: (desk, { who, id }) => desk.undo(who, id),
 	reopen: (desk, { who, to }) => desk.reopen(who, to === "handler"),

@@ -2,6 +2,7 @@
 import { createInterface } from "node:readline/promises";
 import { readRequest, type Request, USAGE } from "./cli/access.js";
 import { begin, commandOf } from "./cli/commands.js";
+import { correctionsOf } from "./cli/corrections.js";
 import { readEnvFile } from "./envFile.js";
 import { type Lines, print } from "./cli/terminal.js";
 import { Desk, DeskError } from "./desk/index.js";
@@ -41,8 +42,8 @@ function loadEnv(): NodeJS.ProcessEnv {
 
 async function main(): Promise<void> {
 	// Replace Node's warning output, which adds a process id and debugging advice.
-	process.removeAllListeners("warning").on("warning", ({ name, message }) => {
-		print([`${name === "BatonNote" ? "Note" : "Warning"}: ${message.replace(/^Baton: /, "")}`], process.stderr);
+	process.removeAllListeners("warning").on("warning", ({ message }) => {
+		print([`Warning: ${message.replace(/^Baton: /, "")}`], process.stderr);
 	});
 	const request = readRequest(process.argv.slice(2), loadEnv);
 	if (typeof request === "string") {
@@ -80,7 +81,7 @@ try {
 } catch (error) {
 	const isKnown = error instanceof UsageError || error instanceof DeskError;
 	const message = isKnown ? error.message : String(error);
-	print([`baton: ${message}`], process.stderr);
+	print([`baton: ${message}`, ...(isKnown ? correctionsOf(error, process.argv.slice(2)) : [])], process.stderr);
 	if (process.argv.includes("--json")) {
 		const type = error instanceof DeskError ? error.type : "misuse";
 		print([JSON.stringify({ error: { type, message } })]);

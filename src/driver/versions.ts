@@ -68,11 +68,11 @@ export function peekAt<T extends object>(
 /** As `driver.restoreAt`. `endSession` ends the session of a player on this server. Yields. */
 export function restoreAt<T extends object>(
 	{ context, opener, acquirer, settings }: DriverParts<T>,
-	request: OpenRequest,
+	request: OpenRequest & { readonly evenIfErased?: boolean },
 	unixSeconds: number,
 	endSession: (session: Session<T>) => void,
 ): Result<DeepReadonly<T>> {
-	const { key, userIds, abandons, waitsForLock } = request;
+	const { key, userIds, abandons, waitsForLock, evenIfErased } = request;
 	const old = loadedAt(context, key, unixSeconds, abandons);
 	if (!old.success) return old;
 	const snapshot = old.value;
@@ -87,6 +87,7 @@ export function restoreAt<T extends object>(
 			key,
 			userIds,
 			snapshot,
+			evenIfErased,
 			id: context.store.platform.http.GenerateGUID(false),
 			deliver: (record) => {
 				const delivered = loaded(context, key, record);

@@ -1,6 +1,6 @@
 import { BatonError } from "../errors";
 import { idOrKey, UserLike } from "../platform/user";
-import { messageId } from "../record/inbox/messageIds";
+import { messageId, withSender } from "../record/inbox/messageIds";
 import { withdraw } from "../record/inbox/sendTo";
 import { StoredLock, StoredMessage, StoredRecord } from "../record/types";
 import { ResolverContext } from "../recovery/context";
@@ -39,6 +39,8 @@ export interface Envelope {
 	readonly userId?: number;
 	readonly name: string;
 	readonly value: unknown;
+	/** For `ctx.send`: the sender's key, if it is in the recipient's store. */
+	readonly from?: string;
 }
 
 /** The result of storing a transaction's message in its recipient's inbox. */
@@ -118,8 +120,8 @@ export class Messenger<T extends object> {
 	}
 
 	/** Creates a message that transaction `tx` must resolve. After a crash, another server does so. Does not yield. */
-	public bound({ name, value }: Pick<Envelope, "name" | "value">, tx: string, sentAt: number): StoredMessage {
-		const message = { Id: this.idOf(sentAt), Name: name, Value: value, Tx: tx };
+	public bound({ name, value, from }: Omit<Envelope, "key">, tx: string, sentAt: number): StoredMessage {
+		const message = { Id: withSender(this.idOf(sentAt), from), Name: name, Value: value, Tx: tx };
 		this.watched.add(message.Id);
 		return message;
 	}

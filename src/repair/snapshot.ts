@@ -27,6 +27,10 @@ export interface Snapshot {
 	readonly record: StoredRecord;
 	/** `updatedTime` is the version's own time, which may be long before the moment that was asked for. */
 	readonly info: RecordInfo;
+	/**
+	 * The keys that return to the same moment. Their later gifts are taken back even if they still wait (rule 9.14).
+	 */
+	readonly senders?: ReadonlyArray<string>;
 }
 
 /** The context for reading an old version. The commit named by `abandons` counts as aborted if its outcome is lost. */

@@ -133,4 +133,15 @@ export const lifetimeData: ReadonlyArray<RuleMutant> = [
 			};
 		},
 	},
+	{
+		name: "a gift does not name its sender",
+		rules: ["9.14"],
+		scriptedOnly: "it needs a restore of several players",
+		breaks: (load) => {
+			const ids = load("src/record/inbox/messageIds") as Writable<
+				typeof import("../../src/record/inbox/messageIds")
+			>;
+			ids.withSender = (id) => id;
+		},
+	},
 ];

@@ -18,8 +18,8 @@ const LIMITS = { send: [2.3, 2.2], restore: [7.5, 5.5], erase: [6.7, 4.5] } as c
 async function measure(scene: DeskScene, command: (typeof COMMANDS)[number], isScript: boolean): Promise<number> {
 	const ids = await scene.exploit(PLAYERS);
 	const time = scene.before.toISOString();
-	const words = { send: ["grant", "5"], restore: [time], erase: [] }[command];
-	const args = { send: '"grant", 5', restore: `new Date("${time}")`, erase: "" }[command];
+	const words = { send: ["grant", "5"], restore: [time], erase: ["--keep-versions"] }[command];
+	const args = { send: '"grant", 5', restore: `new Date("${time}")`, erase: "{ purge: false }" }[command];
 	scene.save("players.csv", ids.join("\n"));
 	scene.save(
 		"script.mjs",
@@ -32,7 +32,7 @@ async function measure(scene: DeskScene, command: (typeof COMMANDS)[number], isS
 	scene.server.server.on("request", () => (requests += 1));
 	const { code, output } = await (isScript
 		? scene.node("script.mjs")
-		: scene.baton(command, ...words, "--from", "players.csv", "--yes"));
+		: scene.baton(command, ...words, "--from", "players.csv", "--id", "bench", "--yes"));
 	if (code !== 0) throw new StepFailure(`${command} failed`, output);
 	return requests;
 }

@@ -13,9 +13,9 @@ import { AS_NEW, rootOf, runSql, send } from "../host/serverClient.ts";
 export class DeskScene {
 	public readonly folder: string;
 	public readonly url: string;
-	/** When the players of {@link exploit} last saved honest data, and a moment after that. */
+	/** When the players of {@link exploit} last saved honest data, and a full hour after that. */
 	public readonly honestAt = new Date(Date.now() - 120 * HOUR);
-	public readonly before = new Date(Date.now() - HOUR);
+	public readonly before = new Date((Math.floor(Date.now() / HOUR) - 1) * HOUR);
 
 	private constructor(
 		public readonly built: string,

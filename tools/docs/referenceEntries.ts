@@ -73,7 +73,11 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 		summary: "loading, finding, restoring and erasing profiles",
 		sections: {
 			Members: [["src/driver/dataDriver#DataDriver#new"], ["src/driver/dataDriver#DataDriver", "driver."]],
-			"Load and peek options": [["src/driver/options#LoadOptions"], ["src/driver/options#PeekOptions"]],
+			"Load and peek options": [
+				["src/driver/options#LoadOptions"],
+				["src/driver/options#PeekOptions"],
+				["src/driver/options#RestoreOptions"],
+			],
 			"Message options": [["src/driver/options#MessageOptions"]],
 		},
 	},

@@ -18,10 +18,11 @@ export const USAGE = `${SUMMARIES.join("\n")}
   --field-column <heading>   a column with one field of that value, named by its heading; can be repeated
   --as-text <heading>   sends that column's cells as strings, even 500 coins or 007; can be repeated
   --out <file>          writes each row's result to a CSV file
-  --id <text>           makes a send or restore safe to repeat
-  --to <handler|driver> use handler for a game with ProfileStore's or ProfileService's API (driver); or BATON_SEND_TO
+  --id <text>           makes a write safe to repeat; send and erase need it with --from
+  --to <handler|driver> use handler for a game with ProfileStore's or ProfileService's API; or BATON_SEND_TO
   --even-if-imported    with --to handler, also sends to records that a DataDriver has imported; only for a game on a drop-in
   --create              sends even if the key has no record
+  --even-if-erased      restores even if the record has been erased since
   --abandon-transaction <token>   restores even though this trade's outcome is lost
   --undo-days <n>       makes a sweep also remove undo copies older than n days
   --yes                 skips the confirmation
@@ -36,8 +37,8 @@ export const USAGE = `${SUMMARIES.join("\n")}
 Set ROBLOX_OPEN_CLOUD_API_KEY and ROBLOX_UNIVERSE_ID in the environment or in a .env file. If the game uses Baton's record
 server, also set BATON_SERVER to its URL, such as https://data.example.com/records, and BATON_TOKEN.
 
-A send without --to handler locks a user who has never played out of ProfileStore. Run reopen with --to handler to let
-them in, and to pass the message to your handler.
+A send with --create and without --to handler locks a user who has never played out of ProfileStore. Run reopen with
+--to handler to let them in, and to pass the message to your handler.
 
 In a CSV file, titles, empty rows and padding are skipped. A single column of ids needs no heading, and a lone word above it
 is read as one. The command stops before writing, and names the row, if:
@@ -136,6 +137,7 @@ export function readRequest(
 		"field-column": fieldColumns,
 		"as-text": textColumns,
 		"undo-days": undoDays,
+		"keep-versions": keepsVersions,
 	} = values;
 	if (from === undefined && (column ?? out) !== undefined)
 		throw new UsageError("--column and --out need --from <file>");
@@ -147,6 +149,8 @@ export function readRequest(
 		throw new UsageError(`--as-text needs a heading that --value-column or --field-column names, not "${unsent}"`);
 	const sendTo = checkRecipient("--to or BATON_SEND_TO", values.to ?? (env.BATON_SEND_TO || undefined));
 	if (evenIfImported === true && sendTo !== "handler") throw new UsageError("--even-if-imported needs --to handler");
+	if (values.purge && keepsVersions)
+		throw new UsageError("--purge and --keep-versions cannot be combined. Remove one");
 	if (at !== undefined && values.fresh) throw new UsageError("--at and --fresh cannot be combined. Remove one");
 	const requestsPerMinute = perMinute === undefined ? undefined : whole("--per-minute", perMinute);
 	const audit = {
@@ -154,13 +158,15 @@ export function readRequest(
 		actor: env.BATON_ACTOR || undefined,
 	};
 	return {
+		args,
 		words: positionals,
 		access: { store, scope, key, sendTo, requestsPerMinute, ...audit, ...accessOf(env) },
 		isSure: values.yes,
 		isJson: values.json,
 		isFresh: values.fresh,
 		limit: whole("--limit", values.limit),
-		purge: values.purge === true,
+		evenIfErased: values["even-if-erased"],
+		purge: keepsVersions === true ? false : values.purge,
 		abandonTransaction: values["abandon-transaction"],
 		id,
 		at,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { encodeArguments } from "../desk/arguments.js";
+import { encodeArguments, hourOf, problemWithHour } from "../desk/arguments.js";
 import type { Logged } from "../desk/audit.js";
 import { dated } from "../desk/dated.js";
 import {
@@ -8,6 +8,7 @@ import {
 	type Erased,
 	type EscrowEffects,
 	type Look,
+	type Recipient,
 	type Reopened,
 	type Restored,
 	type RestorePreview,
@@ -37,6 +38,8 @@ export interface Target {
 	readonly who: number | string;
 	/** This player's values in the {@link Action.columns}. */
 	readonly values?: ReadonlyArray<unknown>;
+	/** The keys of all players in the same file. */
+	readonly list?: ReadonlySet<string>;
 }
 
 /** What a write would do to one player. */
@@ -46,6 +49,8 @@ export interface Preview {
 	/** Labels that a bulk preview counts across rows, such as "in the game". */
 	readonly notes: Lines;
 	readonly versionAt?: Date;
+	/** For a restore, the players of the same file whose gifts wait in the record. */
+	readonly senders?: Lines;
 	/** The write's effects on escrows. They are shown in full below the lines, also for each row of a file. */
 	readonly effects?: EscrowEffects;
 	/** Whether the record remembers the id, so that nothing changes. */
@@ -66,8 +71,8 @@ export interface Action {
 	title(whom: string): string;
 	/** What the id identifies in the record. Omitted if the record does not store it. */
 	readonly idNames?: "this write" | "an earlier write";
-	/** Whether a bulk run's default id also depends on its players. */
-	readonly isIdPerList?: boolean;
+	/** Whether a bulk run needs `--id`, because the same command can mean a new write. */
+	readonly needsId?: boolean;
 	/** Whether `baton undo` reverts the write. */
 	readonly isUndoable?: boolean;
 	/** The last line before the confirmation, unless the write was done before. */
@@ -79,11 +84,10 @@ export interface Action {
 	/** The note for a row that the audit log lists as done, but the record does not. */
 	readonly againNote?: string;
 	preview(target: Target, id: string | undefined): Promise<Preview>;
-	/** Performs the write. `versionAt` comes from the preview. */
-	run(target: Target, id: string | undefined, versionAt?: Date): Promise<Done>;
+	run(target: Target, id: string | undefined, preview?: Preview): Promise<Done>;
 	/** Rebuilds an earlier run's report from its audit log entry. Undefined if that was a different write. */
 	recall(logged: Logged): Report | undefined;
-	/** Describes how the row differs from what the earlier run did, if it does. */
+	/** Returns why the row fails, if it differs from what the earlier run did. */
 	changeSince?(logged: Logged, target: Target): string | undefined;
 }
 
@@ -94,6 +98,7 @@ const SAMPLED_SENDS = 50;
 const LIST_FILE = /\.(csv|tsv|txt)$/i;
 
 const IN_GAME = "in the game, and will be kicked";
+const LATER_GIFTS = "lose waiting gifts from others in this file";
 const DONE_BEFORE = { lines: ["That was done before, so nothing changes."], notes: [], isRepeated: true } as const;
 const FORGOTTEN =
 	"done before by the audit log, but not by the record (a backup, an erasure or a very old id), so done again";
@@ -127,10 +132,16 @@ function valuesOf({ valueColumn, fieldColumns = [] }: Request, words: Lines): [s
 }
 
 /** Throws if a message would be refused by what is stored. */
-function checkSendable(look: Look, toHandler: boolean): void {
+function checkSendable(look: Look, to: Recipient | undefined): void {
 	const { key, kind, sharing } = look;
 	if (kind === "other") throw new DeskError("invalid_record", lookWords(look)[0]!);
-	if (sharing !== "unmoved" || toHandler) return;
+	if (sharing === "shared" && to === undefined) {
+		throw new DeskError(
+			"invalid_record",
+			`${key} is shared with ProfileStore or ProfileService. For a MessageHandler or GlobalUpdates, add --to handler. For a DataDriver, add --to driver`,
+		);
+	}
+	if (sharing !== "unmoved" || to === "handler") return;
 	throw new DeskError(
 		"invalid_record",
 		`${key} was written by ProfileStore or ProfileService. To reach a MessageHandler, GlobalUpdates or the function of fromProfileStore, add --to handler. A message for a DataDriver has to wait until the player has joined a server with Baton`,
@@ -152,19 +163,16 @@ function withAdvice<T>(call: Promise<T>, advice: string | undefined): Promise<T>
 }
 
 export function sending(desk: Desk, request: Request, [message, ...words]: Lines): Action {
-	const { valueColumn, fieldColumns, evenIfImported, access } = request;
+	const { valueColumn, fieldColumns, create, evenIfImported, access } = request;
 	const [valueWords, valueOf] = valuesOf(request, words);
 	const columns = valueColumn === undefined ? fieldColumns : [valueColumn];
 	const hasValue = words.length > 0 || columns !== undefined;
 	if (/^\w+=/.test(message!) || (!hasValue && readJson(message!) !== undefined)) {
-		process.emitWarning(
-			`"${message!}" is read as the message's name, but looks like its value. Put the name of one of your game's messages first, as in: baton send 7 grant 500`,
-			"BatonWarning",
+		throw new UsageError(
+			`"${message!}" looks like a value, and not like a message's name. Put the name of one of your game's messages first, as in: baton send 7 grant 500`,
 		);
 	}
 	const toHandler = access.sendTo === "handler";
-	// In a list, a user without a record is more likely a wrong id than a future player.
-	const create = request.create ?? (request.from === undefined ? undefined : false);
 	const own = (value: unknown): Lines => (columns === undefined ? [] : [`The value is ${JSON.stringify(value)}.`]);
 	const reportOf = (sent: Sent, id: string | undefined, value: unknown): Report => ({
 		value: { sent: true, id, ...sent, ...(columns && { value }) },
@@ -174,6 +182,7 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	return {
 		title: (whom) => `Sends ${message!}${valueWords} to ${whom}`,
 		idNames: "this write",
+		needsId: true,
 		caution:
 			"A message cannot be taken back, and keeps waiting after a restore. To correct a mistake, you would have to send a second message.",
 		previewedRows: SAMPLED_SENDS,
@@ -182,32 +191,23 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 		preview: async (target, messageId) => {
 			const advice = fileAdvice(request, target.who);
 			const look = await withAdvice(desk.look(target.who, { messageId }), advice);
-			const { key, kind, sharing } = look;
+			const { key, kind } = look;
 			if (look.usedAt !== undefined) return { key, ...DONE_BEFORE };
-			checkSendable(look, toHandler);
+			checkSendable(look, access.sendTo);
 			const lines = own(valueOf(target));
 			const bare = request.from !== undefined && valueOf(target) === undefined ? ["without a value"] : [];
-			if (kind === "record") {
-				const isInDoubt = sharing === "shared" && access.sendTo === undefined;
-				const doubt =
-					"Only a DataDriver gets it. To reach a MessageHandler or GlobalUpdates, add --to handler.";
-				return isInDoubt
-					? { key, lines: [...lines, doubt], notes: [...bare, "only for a DataDriver"] }
-					: { key, lines, notes: bare };
-			}
-			// Only warn, since the name may be a new key of the game.
-			if (kind === "nothing" && advice !== undefined) process.emitWarning(advice, "BatonWarning");
+			if (kind === "record") return { key, lines, notes: bare };
 			const [found] = lookWords(look);
-			if (create === false) throw new DeskError("not_found", `${found!} To send anyway, add --create`);
+			if (create !== true)
+				throw new DeskError(
+					"not_found",
+					`Nothing was sent: ${advice ?? `${found!} To send anyway, add --create`}`,
+				);
 			return { key, lines: [...lines, found!], notes: [...bare, "without a record"] };
 		},
 		run: async (target, id) => {
 			const value = valueOf(target);
-			const advice = fileAdvice(request, target.who);
-			const sent = await withAdvice(
-				desk.send(target.who, message!, value, id, { create, evenIfImported }),
-				advice,
-			);
+			const sent = await desk.send(target.who, message!, value, id, { create, evenIfImported });
 			return { status: sent.repeated ? "repeated" : "done", ...reportOf(sent, id, value) };
 		},
 		changeSince: ({ args }, target) => {
@@ -261,21 +261,15 @@ function recallRestore({ result }: Logged): Report {
 	return doneOf(dated(result as Restored));
 }
 
-const HOUR_MS = 3_600_000;
-
-export function restoring(desk: Desk, { from, abandonTransaction }: Request, [text]: Lines): Action {
+export function restoring(desk: Desk, { from, abandonTransaction, evenIfErased }: Request, [text]: Lines): Action {
 	const time = readTime(text!);
-	if (from !== undefined && RELATIVE_TIME.test(text!)) {
-		throw new UsageError(
-			`${text!} would mean a different time if you ran this again. With --from, write it as ${time.toISOString()}`,
-		);
+	// A relative time would also mean another hour if the run is repeated.
+	const problem = problemWithHour(time);
+	if (from !== undefined && (problem !== undefined || RELATIVE_TIME.test(text!))) {
+		const corrected = new Map([[text!, hourOf(time).toISOString()]]);
+		throw new UsageError(problem ?? `with --from, write ${text!} as ${time.toISOString()}`, corrected);
 	}
-	if (from !== undefined && time.getTime() % HOUR_MS !== 0) {
-		process.emitWarning(
-			`${time.toISOString()} is not a full UTC hour. Only the last version of each hour is kept, so one player can return to before a trade and their partner to after it, which duplicates or destroys what they traded. If these players have traded with each other, restore them to a full hour`,
-			"BatonNote",
-		);
-	}
+	const options = { abandonTransaction, evenIfErased };
 	return {
 		title: (whom) => `Puts ${whom} back to the last version up to ${time.toISOString()}`,
 		idNames: "this write",
@@ -287,9 +281,26 @@ export function restoring(desk: Desk, { from, abandonTransaction }: Request, [te
 			if (before.getTime() === time.getTime()) return undefined;
 			return `was restored to ${before.toISOString()} under this id, and stays so. For another time, give a new --id`;
 		},
-		preview: async ({ who }, id) => previewOf(await desk.previewRestore(who, time, { id, abandonTransaction })),
-		run: async ({ who }, id, versionAt) =>
-			doneOf(await desk.restore(who, time, { id, abandonTransaction, versionAt })),
+		preview: async ({ who, list }, id) => {
+			const alone = await desk.previewRestore(who, time, { ...options, id });
+			const senders = (alone.waiting ?? []).flatMap(({ from: key = "" }) =>
+				list?.has(key) === true ? [key] : [],
+			);
+			if (senders.length === 0) return previewOf(alone);
+			const together = await desk.previewRestore(who, time, { ...options, id, senders });
+			const shown = previewOf(together);
+			const losesGifts = together.waiting?.length !== alone.waiting!.length;
+			return { ...shown, senders, notes: [...shown.notes, ...(losesGifts ? [LATER_GIFTS] : [])] };
+		},
+		run: async ({ who }, id, preview) =>
+			doneOf(
+				await desk.restore(who, time, {
+					...options,
+					id,
+					versionAt: preview?.versionAt,
+					senders: preview?.senders,
+				}),
+			),
 	};
 }
 
@@ -353,22 +364,26 @@ function erasedReport(erased: Erased): Report {
 }
 
 export function erasing(desk: Desk, { purge, access }: Request): Action {
-	if (purge && access.recordServer === undefined)
+	if (purge === undefined && access.recordServer !== undefined)
+		throw new UsageError(
+			"the record server keeps old versions. To erase the user from all stores and versions for good, add --purge. To leave those readable until they expire, add --keep-versions",
+		);
+	if (purge === true && access.recordServer === undefined)
 		throw new UsageError(
 			"--purge works only with the record server, because Roblox keeps versions for 30 days. Remove it",
 		);
 	return {
 		title: (whom) =>
-			`Removes ${whom}, with save slots and copies${purge ? ", and for good from all stores and versions" : ""}`,
+			`Removes ${whom}, with save slots and copies${purge === true ? ", and for good from all stores and versions" : ""}`,
 		// A user may ask to be erased again, in a later list.
-		isIdPerList: true,
-		againNote: "erased before, and stored again by a backup or by new play",
-		preview: async ({ who }) => {
+		needsId: true,
+		againNote: "erased before, and stored again by a backup",
+		preview: async ({ who }, id) => {
 			if (typeof who !== "number")
 				throw new UsageError(
 					`baton erase needs a user id, not "${who}". ${NOT_A_NAME} For a key that belongs to no user, call driver.erase in the game`,
 				);
-			const { now: look, records, ...effects } = await desk.previewErase(who);
+			const { now: look, records, ...effects } = await desk.previewErase(who, { id });
 			const others = records.filter((key) => key !== look.key);
 			const lines = [
 				...shortLookWords({ ...look, requests: undefined }),

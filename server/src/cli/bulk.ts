@@ -8,7 +8,8 @@ import { printable } from "../desk/escape.js";
 import { CALLS_AT_ONCE } from "../desk/protocol.js";
 import { DeskError, type EscrowEffects, type StillWaiting } from "../desk/types.js";
 import { UsageError } from "../input.js";
-import type { Action, Done, Preview } from "./actions.js";
+import type { Action, Done, Preview, Target } from "./actions.js";
+import { correctionsOf } from "./corrections.js";
 import { type Player, readPlayers } from "./players.js";
 import type { Request } from "./request.js";
 import { type Lines, oneLine, type Plan, type Report, shortened, showProgress } from "./terminal.js";
@@ -20,6 +21,8 @@ const SHOWN_LENGTH = 200;
 /** After this many consecutive store failures, the remaining rows are not tried. */
 const FAILURES_IN_A_ROW = 20;
 
+const DEFAULT_PATTERN = "Player_{UserId}";
+
 const AGAIN =
 	"The repeated rows were done by an earlier run with this id. To apply them again, put only those rows in a file and use a new --id, which applies every row.";
 
@@ -29,7 +32,7 @@ interface RowResult {
 	readonly value?: EscrowEffects & StillWaiting & { readonly error?: object; readonly first?: object };
 }
 
-interface Row extends Player {
+interface Row extends Player, Pick<Target, "list"> {
 	preview?: Preview;
 	/** An earlier run's audit log entry. It is used only for reporting, since a backup may have undone that run. */
 	logged?: Logged;
@@ -106,7 +109,7 @@ function previewWords(rows: ReadonlyArray<Row>): Lines {
 	];
 }
 
-function reportOf(action: Action, rows: ReadonlyArray<Row>, id: string, { out }: Request): Report {
+function reportOf(action: Action, rows: ReadonlyArray<Row>, id: string, { out, args }: Request): Report {
 	const results = rows.map(({ row, who, result }) => ({
 		...result!.value,
 		row,
@@ -142,6 +145,9 @@ function reportOf(action: Action, rows: ReadonlyArray<Row>, id: string, { out }:
 	const touched = results.flatMap((result) => [...effectNotes(result), ...stillWaitingNotes(result)]);
 	if (touched.length > 0) lines.push(`${tallyWords(tally(touched))} The detail of each row names them.`);
 	if ("failed" in counts) lines.push("The same command retries the failed rows, and applies no row twice.");
+	const refusals = results.flatMap(({ status, detail }) => (status === "failed" ? [detail] : []));
+	const corrected = correctionsOf(new UsageError(refusals.join()), args);
+	if (corrected.length > 0) lines.push("For the rows that name an option, the command is:", ...corrected);
 	if ("repeated" in counts && action.idNames === "this write") lines.push(AGAIN);
 	if (action.isUndoable === true && ("done" in counts || "repeated" in counts))
 		lines.push(`To undo this: baton undo --from <the same file> --id ${JSON.stringify(id)}`);
@@ -149,15 +155,13 @@ function reportOf(action: Action, rows: ReadonlyArray<Row>, id: string, { out }:
 }
 
 /** Derives a run's default id from its command, so that a rerun is recognized even after the file was corrected. */
-function idOf(name: string, action: Action, players: ReadonlyArray<Player>): string {
-	const whom =
-		action.isIdPerList === true
-			? players
-					.map(({ who }) => who)
-					.sort()
-					.join()
-			: "";
-	return `${name}-${createHash("sha256").update(action.title(whom)).digest("hex").slice(0, 12)}`;
+function idOf(name: string, action: Action): string {
+	if (action.needsId === true) {
+		throw new UsageError(
+			`${name} --from needs an id for this incident, such as outage-dec-17, so add --id <name>. To finish an earlier run, give the id that it printed, because a new id repeats its rows`,
+		);
+	}
+	return `${name}-${createHash("sha256").update(action.title("")).digest("hex").slice(0, 12)}`;
 }
 
 /** Reports a repeated row with its first run's result, which lists the purchases to refund. */
@@ -191,13 +195,13 @@ async function previewRow(action: Action, row: Row, id: string): Promise<void> {
 		"repeated" in logged!.result && logged!.result.repeated === true
 			? undefined
 			: action.changeSince?.(logged!, row);
-	if (change !== undefined) process.emitWarning(`row ${row.row} ${change}`, "BatonWarning");
+	if (change !== undefined) throw new DeskError("invalid_data", `The player ${change}`);
 	// Reuse the logged result unless the store may have what the log omits: escrow orders and waiting messages.
 	if (effectNotes(earlier.value!).length === 0 && preview.hasMessages !== true) row.result = earlier;
 }
 
 async function runRow(action: Action, row: Row, id: string): Promise<void> {
-	const done = await action.run(row, id, row.preview?.versionAt);
+	const done = await action.run(row, id, row.preview);
 	const result: RowResult = {
 		status: done.status,
 		detail: oneLine(done.lines),
@@ -215,7 +219,11 @@ export async function planBulk(action: Action, request: Request, from: string): 
 		throw new UsageError(`--out would overwrite ${out}. Choose another file`);
 	}
 	const { players, column } = readPlayers(from, request.column, action.columns, request.textColumns);
-	const id = request.id ?? idOf(name, action, players);
+	const id = request.id ?? idOf(name, action);
+	const { key: pattern = DEFAULT_PATTERN } = access;
+	const list = new Set(
+		players.map(({ who }) => (typeof who === "number" ? pattern.replaceAll("{UserId}", String(who)) : who)),
+	);
 	const logged = await new AuditLog(access).done(name, id);
 	const firstRows = new Map<Player["who"], number>();
 	const rows = players.map((player): Row => {
@@ -223,7 +231,7 @@ export async function planBulk(action: Action, request: Request, from: string): 
 		if (first !== undefined) return { ...player, result: { status: "duplicate", detail: `See row ${first}.` } };
 		firstRows.set(player.who, player.row);
 		const done = logged.get(player.who);
-		return { ...player, logged: done, earlier: repeatedResult(action, done) };
+		return { ...player, list, logged: done, earlier: repeatedResult(action, done) };
 	});
 	const { previewedRows = Infinity } = action;
 	const previewed = rows.filter(({ earlier }, at) => at < previewedRows || earlier !== undefined);

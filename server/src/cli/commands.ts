@@ -75,7 +75,7 @@ export const COMMANDS: ReadonlyArray<Command> = [
 		name: "restore",
 		parameters: [WHO, "<time>"],
 		summary: "rolls the data back to 2h, 3d, or 2026-12-17T18:00Z",
-		flags: ["abandon-transaction"],
+		flags: ["abandon-transaction", "even-if-erased"],
 		action: restoring,
 	},
 	{
@@ -94,8 +94,8 @@ export const COMMANDS: ReadonlyArray<Command> = [
 	{
 		name: "erase",
 		parameters: ["<user id>"],
-		summary: "deletes a user's data; --purge: also its versions on the record server",
-		flags: ["purge"],
+		summary: "deletes a user's data; on the record server, with --purge or --keep-versions",
+		flags: ["purge", "keep-versions"],
 		action: erasing,
 	},
 	{
@@ -140,7 +140,8 @@ async function plan(action: Action, request: Request): Promise<Plan> {
 	const who = idOrKey(request.words[1]!);
 	// Always use an id, so that a write with an unknown outcome can be retried safely.
 	const id = request.id ?? (action.idNames === "this write" ? randomUUID() : undefined);
-	const { key, lines, versionAt, effects = {}, isRepeated } = await action.preview({ who }, id);
+	const preview = await action.preview({ who }, id);
+	const { key, lines, effects = {}, isRepeated } = preview;
 	const isOnce = request.id !== undefined && action.idNames !== undefined;
 	const once = isOnce ? `, which counts once as "${request.id}"` : "";
 	return {
@@ -151,7 +152,7 @@ async function plan(action: Action, request: Request): Promise<Plan> {
 			...(action.caution === undefined || isRepeated === true ? [] : [action.caution]),
 		],
 		run: () =>
-			action.run({ who }, id, versionAt).catch((error: unknown) => {
+			action.run({ who }, id, preview).catch((error: unknown) => {
 				if (!(error instanceof DeskError) || error.type !== "unknown_outcome" || id === undefined) throw error;
 				throw new DeskError(error.type, `${error.message} To try again, add --id ${JSON.stringify(id)}`);
 			}),

@@ -2,6 +2,8 @@ import type { DeskOptions } from "../desk/types.js";
 
 /** A parsed and validated command line. */
 export interface Request {
+	/** The command line as it was given. */
+	readonly args: ReadonlyArray<string>;
 	readonly words: ReadonlyArray<string>;
 	readonly access: DeskOptions;
 	readonly isSure: boolean;
@@ -19,7 +21,9 @@ export interface Request {
 	readonly out?: string;
 	readonly create?: boolean;
 	readonly evenIfImported?: boolean;
-	readonly purge: boolean;
+	readonly evenIfErased?: boolean;
+	/** True for `--purge`, and false for `--keep-versions`. */
+	readonly purge?: boolean;
 	readonly abandonTransaction?: string;
 }
 
@@ -48,7 +52,9 @@ export const FLAGS = {
 	"field-column": { type: "string", multiple: true },
 	"as-text": { type: "string", multiple: true },
 	"undo-days": { type: "string" },
+	"even-if-erased": { type: "boolean" },
 	purge: { type: "boolean" },
+	"keep-versions": { type: "boolean" },
 	"abandon-transaction": { type: "string" },
 } as const;
 

@@ -32,17 +32,38 @@ export function readJson(text: string): unknown {
 }
 
 /**
+ * Matches a number with separators, such as 1,500 or 1.500, alone or as a field. It would be sent as a string, or as
+ * 1.5.
+ */
+const SEPARATED = /^(\w+=)?(-?(?:\d+(?:,\d+)+(?:\.\d+)?|[1-9]\d{0,2}(?:\.\d{3})+))$/;
+
+/** Throws if a word has a number that can be misread. */
+function checkNumbers(words: ReadonlyArray<string>): void {
+	const unclear = words.filter((word) => SEPARATED.test(word));
+	if (unclear.length === 0) return;
+	// Only groups of three digits suggest thousands.
+	const plain = (word: string): string => word.replace(/[.,](?=\d{3}(?!\d))/g, "").replace(",", ".");
+	throw new UsageError(
+		`${unclear[0]!} can be misread. Write a number without separators, such as 1500 or 1.5, or a string in JSON's double quotes`,
+		new Map(unclear.map((word) => [word, plain(word)])),
+	);
+}
+
+/**
  * Parses the value of a message: one word of JSON, or fields such as `coins=500`, which need no quotes in any shell.
  */
 export function readValue(words: ReadonlyArray<string>): unknown {
+	checkNumbers(words);
 	const value = words.length === 1 ? readJson(words[0]!) : undefined;
 	if (words.length === 0 || value !== undefined) return value;
-	const fields = words.map((word) => {
+	const fields = words.map((word): [string, unknown] => {
 		const [, name, text] = /^(\w+)=(.*)$/s.exec(word) ?? [];
-		if (text !== undefined) return [name, readJson(text) ?? text];
+		if (text !== undefined) return [name!, readJson(text) ?? text];
 		throw new UsageError(
 			`the value must be JSON such as 500, or fields such as coins=500 item=sword, not ${words.join(" ")}. Your shell may have removed the quotes from JSON`,
 		);
 	});
+	const twice = fields.find(([name], at) => fields.findIndex(([other]) => other === name) < at);
+	if (twice !== undefined) throw new UsageError(`the field ${twice[0]} is given twice. Remove one`);
 	return Object.fromEntries(fields) as unknown;
 }

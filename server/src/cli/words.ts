@@ -69,10 +69,10 @@ function unfinishedWords({ kind, id, outcome, keys }: Unfinished): string {
 	return `${what}: its outcome cannot be read.`;
 }
 
-function messageWords({ name, value, sentAt, id, isBound }: WaitingMessage, now: number): string {
+function messageWords({ name, value, sentAt, id, isBound, from }: WaitingMessage, now: number): string {
 	const parts = [name, value === undefined ? "" : JSON.stringify(value), id === undefined ? "" : `(id ${id})`];
 	const bound = isBound ? ", for a transaction that is not finished" : "";
-	return `  ${parts.filter((part) => part !== "").join(" ")}, sent ${ago(sentAt, now)}${bound}`;
+	return `  ${parts.filter((part) => part !== "").join(" ")}, sent ${ago(sentAt, now)}${from === undefined ? "" : ` by ${from}`}${bound}`;
 }
 
 function waitingWords(waiting: ReadonlyArray<WaitingMessage>, now: number): ReadonlyArray<string> {
@@ -171,17 +171,12 @@ export function sweptWords(
 	return lines;
 }
 
-export function sentWords(
-	{ key, usedAt, hasRecord, isOnline, isOnOldServer, isShared }: Sent,
-	id = "",
-	to?: Recipient,
-): string {
+export function sentWords({ key, usedAt, hasRecord, isOnline, isOnOldServer }: Sent, id = "", to?: Recipient): string {
 	if (usedAt !== undefined)
 		return `Nothing new was sent: the id "${id}" was used at ${usedAt.toISOString()}, ${ago(usedAt)}.`;
 	const needs = `If your game uses ProfileStore's or ProfileService's API, repeat this with --to handler --id ${JSON.stringify(id)}.`;
 	if (!hasRecord)
 		return `Sent, but ${key} has no record: the message waits for a first join.${to === undefined ? ` ${needs}` : ""}`;
-	if (isShared === true && to === undefined) return `Sent, but only a DataDriver gets it. ${needs}`;
 	if (isOnOldServer === true) return "Sent. The player's server is not on Baton, and finds it at its next save.";
 	return `Sent. It takes effect ${isOnline ? "within seconds" : "at the next join"}.`;
 }

@@ -50,6 +50,19 @@ export function seconds(time: Date): number {
 	return time.getTime() / 1000;
 }
 
+const HOUR_MS = 3_600_000;
+
+/** Returns the start of the UTC hour of `time`. */
+export function hourOf(time: Date): Date {
+	return new Date(time.getTime() - (time.getTime() % HOUR_MS));
+}
+
+/** Returns why several players must not be restored to `time`, unless it is a full UTC hour. */
+export function problemWithHour(time: Date): string | undefined {
+	if (hourOf(time).getTime() === time.getTime()) return undefined;
+	return `${time.toISOString()} is not a full UTC hour. Only the last version of each hour is kept, so one player could return to before a trade and their partner to after it. Restore them to ${hourOf(time).toISOString()}`;
+}
+
 /** Returns why a value would not reach the game as it is. `raw` is the value before its `toJSON`. */
 function problemOf(value: unknown, raw: unknown, isElement: boolean): string | undefined {
 	if (value === null || value === undefined) {

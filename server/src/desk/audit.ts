@@ -31,6 +31,8 @@ interface Entry {
 /** A write that the log knows as done. Times in `result` are Unix seconds. */
 export type Logged = Required<Pick<Entry, "time" | "args" | "result">>;
 
+type Calls = Map<number | string | undefined, Logged>;
+
 /** Describes the store and location of a `Desk`, for messages and the audit log. */
 export function placeOf({ store, scope, key, openCloud, recordServer }: DeskOptions): string {
 	const where = recordServer?.url ?? `experience ${openCloud!.universeId}`;
@@ -61,6 +63,8 @@ function withoutData(result: object): object {
 export class AuditLog {
 	private readonly path: string | undefined;
 	private hasWarned = false;
+	/** The last result of {@link done}, so that the rows of a list do not each read the whole file. */
+	private cached?: { readonly action: string; readonly id: string; readonly calls: Promise<Calls> };
 
 	public constructor(private readonly options: DeskOptions) {
 		this.path = options.auditLog === false ? undefined : resolve(options.auditLog ?? AUDIT_FILE);
@@ -74,6 +78,10 @@ export class AuditLog {
 		try {
 			const result = await write();
 			this.append({ state: "done", ...about, result: withoutData(result) });
+			const calls =
+				this.cached?.action === action && this.cached.id === args.id ? await this.cached.calls : undefined;
+			if (calls?.has(args.who) === false || hasChanged(result))
+				calls?.set(args.who, { time: new Date().toJSON(), args, result });
 			return result;
 		} catch (error) {
 			const { type, message } = error as DeskError;
@@ -83,8 +91,14 @@ export class AuditLog {
 	}
 
 	/** Returns the completed calls of `action` with `id`, by user or key. A backup may have undone them since. */
-	public async done(action: string, id: string): Promise<ReadonlyMap<number | string | undefined, Logged>> {
-		const found = new Map<number | string | undefined, Logged>();
+	public done(action: string, id: string): Promise<ReadonlyMap<number | string | undefined, Logged>> {
+		if (this.cached?.action !== action || this.cached.id !== id)
+			this.cached = { action, id, calls: this.find(action, id) };
+		return this.cached.calls;
+	}
+
+	private async find(action: string, id: string): Promise<Calls> {
+		const found: Calls = new Map();
 		if (this.path === undefined || !existsSync(this.path)) return found;
 		const place = placeOf(this.options);
 		for await (const line of createInterface(createReadStream(this.path))) {

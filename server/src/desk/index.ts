@@ -8,6 +8,7 @@ import {
 	checkSecret,
 	encodeArguments,
 	idOrKey,
+	problemWithHour,
 	seconds,
 } from "./arguments.js";
 import { AuditLog } from "./audit.js";
@@ -48,14 +49,24 @@ export * from "./types.js";
 const ROBLOX = "https://apis.roblox.com";
 const SWEEP_PER_MINUTE = 150;
 
-const SHARED_WARNING =
-	"The record is shared with ProfileStore, and the message waits for a DataDriver that defines it. A MessageHandler or " +
-	"GlobalUpdates never gets it. If your game uses those, send it again under the same id with --to handler (the option " +
-	"sendTo). If it has a DataDriver, --to driver hides this warning.";
+const PURGE_OR_KEEP =
+	"nothing was erased, because the record server keeps old versions. Set the option purge: true erases the user from " +
+	"all stores and versions for good, and false leaves their old versions readable until they expire";
 
 function checkUserId(userId: number): void {
 	if (typeof idOrKey(userId) !== "number")
 		throw new DeskError("invalid_key", `${userId} is not a user id. Pass an integer`);
+}
+
+function restoreArguments(
+	who: number | string,
+	time: Date,
+	{ id, abandonTransaction, senders, evenIfErased }: RestoreOptions,
+): ArgumentsOf<"preview"> & { at: number } {
+	const at = seconds(time);
+	const problem = senders && problemWithHour(time);
+	if (problem !== undefined) throw new DeskError("misuse", `nothing was restored: ${problem}`);
+	return { who, at, id, abandonTransaction, senders, evenIfErased };
 }
 
 function lookOf(raw: SparseLook): Look {
@@ -80,7 +91,7 @@ export class Desk {
 	private readonly startThread: () => DeskThread;
 	private readonly isRecordServer: boolean;
 	private readonly sendTo?: Recipient;
-	private hasWarned = false;
+	private readonly audit: AuditLog;
 	private readonly limit = pLimit(CALLS_AT_ONCE);
 	/** For each `who`, a promise that settles when the last queued call ends. */
 	private readonly queues = new Map<unknown, Promise<unknown>>();
@@ -114,9 +125,9 @@ export class Desk {
 			url: recordServer?.url,
 			perMinute,
 		} satisfies Opening);
-		const audit = new AuditLog(options);
+		this.audit = new AuditLog(options);
 		const lacksPath = recordServer !== undefined && !/\/records\/*$/.test(recordServer.url);
-		this.startThread = () => new DeskThread({ secrets }, opening, lacksPath, audit);
+		this.startThread = () => new DeskThread({ secrets }, opening, lacksPath, this.audit);
 		this.thread = this.startThread();
 	}
 
@@ -150,6 +161,7 @@ export class Desk {
 	 * Sends a message that the game has defined by `driver.message`. If the player is in the game, it takes effect within
 	 * seconds, otherwise at the next join. With an `id` you can send it again if you do not know whether it has arrived: the
 	 * player gets it once. With `sendTo: "handler"` it arrives as `{ type: message, value }`, or as `type` and the value's fields.
+	 * Fails for a key without a record unless `create` is set, and for a shared record unless the desk has `sendTo`.
 	 */
 	public async send(
 		who: number | string,
@@ -160,24 +172,16 @@ export class Desk {
 	): Promise<Outcome<Sent>> {
 		const { sendTo: to } = this;
 		const { create, evenIfImported } = options;
-		const sent = dated(await this.write("send", { who, message, value, id, create, to, evenIfImported }));
-		if (sent.isShared === true && to === undefined && !this.hasWarned) {
-			this.hasWarned = true;
-			process.emitWarning(SHARED_WARNING, "BatonWarning");
-		}
-		return sent as Outcome<Sent>;
+		return dated(
+			await this.write("send", { who, message, value, id, create, to, evenIfImported }),
+		) as Outcome<Sent>;
 	}
 
 	/** Rolls the data back to `time`. An online player is kicked, and can rejoin at once. */
 	public async restore(who: number | string, time: Date, options: RestoreOptions = {}): Promise<Outcome<Restored>> {
-		const { id = randomUUID(), abandonTransaction, versionAt } = options;
-		const restored = await this.write("restore", {
-			who,
-			at: seconds(time),
-			id,
-			abandonTransaction,
-			versionAt: versionAt && seconds(versionAt),
-		});
+		const { id = randomUUID(), versionAt } = options;
+		const args = { ...restoreArguments(who, time, options), id, versionAt: versionAt && seconds(versionAt) };
+		const restored = await this.write("restore", args);
 		return dated(restored) as Outcome<Restored>;
 	}
 
@@ -185,9 +189,9 @@ export class Desk {
 	public async previewRestore(
 		who: number | string,
 		time: Date,
-		{ id, abandonTransaction }: RestoreOptions = {},
+		options: RestoreOptions = {},
 	): Promise<RestorePreview> {
-		return previewOf(await this.read("preview", { who, at: seconds(time), id, abandonTransaction }));
+		return previewOf(await this.read("preview", restoreArguments(who, time, options)));
 	}
 
 	/** Undoes the desk's restore with this `id`, or else the last one. Idempotent. */
@@ -214,13 +218,20 @@ export class Desk {
 	/** Removes a user's record and save slots, and the copies that Baton keeps of them. A user who is in the game is kicked. */
 	public async erase(userId: number, { purge, id }: EraseOptions = {}): Promise<Outcome<Erased>> {
 		checkUserId(userId);
-		return dated(await this.write("erase", { who: userId, purge, id })) as Outcome<Erased>;
+		if (this.isRecordServer && purge === undefined) throw new DeskError("misuse", PURGE_OR_KEEP);
+		const erased = await this.enqueue({ who: userId, purge, id }, async (thread, text) => {
+			await this.checkRepeat(userId, id, () => thread.read("previewErase", text));
+			return thread.write("erase", text);
+		});
+		return dated(erased) as Outcome<Erased>;
 	}
 
 	/** Previews {@link erase}, except for journal copies and the purge. Writes nothing. */
-	public async previewErase(userId: number): Promise<ErasePreview> {
+	public async previewErase(userId: number, { id }: Pick<EraseOptions, "id"> = {}): Promise<ErasePreview> {
 		checkUserId(userId);
-		return previewOf(await this.read("previewErase", { who: userId }));
+		const preview = await this.read("previewErase", { who: userId });
+		await this.checkRepeat(userId, id, () => Promise.resolve(preview));
+		return previewOf(preview);
 	}
 
 	/** Removes the journals and markers of interrupted trades and transactions that are no longer needed. */
@@ -240,6 +251,25 @@ export class Desk {
 	public close(): Promise<boolean> {
 		this.closed ??= Promise.all(this.queues.values()).then(() => this.thread.close());
 		return this.closed;
+	}
+
+	/**
+	 * Throws if the erasure `id` of this user is in the audit log, and would now erase data that they have gained
+	 * since.
+	 */
+	private async checkRepeat(
+		userId: number,
+		id: string | undefined,
+		preview: () => Promise<ResultOf<"previewErase">>,
+	): Promise<void> {
+		const logged = id === undefined ? undefined : (await this.audit.done("erase", id)).get(userId);
+		if (logged === undefined) return;
+		const { writtenAt } = dated(await preview());
+		if (writtenAt === undefined || writtenAt <= new Date(logged.time)) return;
+		throw new DeskError(
+			"invalid_record",
+			`nothing was erased: user ${userId} was erased at ${logged.time} under the id "${id!}", and has new data since. To erase that too, give a new --id (the option id)`,
+		);
 	}
 
 	private read<Name extends keyof Reads>(

@@ -65,10 +65,7 @@ export interface LookOptions {
 export type Outcome<T> = T & void;
 
 export interface SendOptions {
-	/**
-	 * Whether to send to a key without a record, instead of failing with `not_found`. By default, it sends to a user's
-	 * key, warns for a key such as `Guild_2`, and rejects what looks like a mistyped user id or a username.
-	 */
+	/** Whether to send to a key without a record, instead of failing with `not_found`. Default: false. */
 	readonly create?: boolean;
 	/**
 	 * With `sendTo: "handler"`: sends even to a record that a `DataDriver` has imported or created, instead of failing
@@ -79,9 +76,15 @@ export interface SendOptions {
 }
 
 export interface EraseOptions {
-	/** On the record server: also erases the user from all other stores and all old versions, for good. Default: false. */
+	/**
+	 * Required on the record server. True also erases the user from all other stores and all old versions, for good.
+	 * False leaves the old versions readable until they expire.
+	 */
 	readonly purge?: boolean;
-	/** Names the erasure in the audit log, such as by its ticket. */
+	/**
+	 * Names the erasure in the audit log, such as by its ticket. If the log has that erasure, and the user has new data
+	 * since, a repeat fails with `invalid_record`.
+	 */
 	readonly id?: string;
 }
 

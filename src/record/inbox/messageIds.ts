@@ -6,6 +6,8 @@ const KEPT_IDS = 200;
 /** The separators between a message's time and its id: one for ids from the game, and one for generated ids. */
 const GIVEN = "=";
 const MADE = "~";
+const HALF_GUID = 18;
+const SENDER_BYTES = 31;
 
 /**
  * Returns a message's stored id: the second in which it was sent, on the store's clock, followed by `id`. `isMade`
@@ -13,6 +15,20 @@ const MADE = "~";
  */
 export function messageId(sentAt: number, id: string, isMade: boolean): string {
 	return string.format("%d%s%s", sentAt, isMade ? MADE : GIVEN, id);
+}
+
+/**
+ * Puts the sender's key in place of the second half of a generated id, so that the id has at most 50 bytes after its
+ * time. A longer key is left out. It cannot be a field of the message, because earlier releases deliver no message with
+ * an unknown field. Pure.
+ */
+export function withSender(id: string, key: string | undefined): string {
+	return key === undefined || key.size() > SENDER_BYTES ? id : `${id.sub(1, -1 - HALF_GUID)}@${key}`;
+}
+
+/** Returns the key that {@link withSender} has put into an id. Pure. */
+export function senderOf(id: string): string | undefined {
+	return id.match(`^%d+${MADE}[%x%-]+@(.+)$`)[0] as string | undefined;
 }
 
 /** Returns a stored id without its time, since two servers may send the same id at different times. Pure. */

@@ -105,6 +105,10 @@ export function driverApi(baton: typeof Baton, platform: Platform, deployment: D
 			return outcomeOf(committed);
 		},
 		deposit,
-		restoreAt: (user, unixSeconds) => driver.restoreAt(user, unixSeconds, { waitForLock: true }),
+		restoreAt: (user, unixSeconds) =>
+			driver.restoreAt(user, unixSeconds, {
+				waitForLock: true,
+				evenIfErased: deployment.isLastRelease ? undefined : true,
+			}),
 	};
 }

@@ -54,7 +54,9 @@ export class Operator {
 		const restoring = (unixSeconds: number) =>
 			forAll((user) =>
 				this.ask(this.restoreText(user, unixSeconds), (desk) =>
-					restores.during(user, unixSeconds, undefined, () => desk.restore(user, unixSeconds)),
+					restores.during(user, unixSeconds, undefined, () =>
+						desk.restore(user, unixSeconds, { evenIfErased: true }),
+					),
 				),
 			);
 		const undo = forAll((user) => this.ask(`undoes the restore of user ${user}`, (desk) => desk.undo(user)));

@@ -69,7 +69,7 @@ export = () => {
 				let sent = 0;
 				for (let user = 1; user <= 400; user++) {
 					office.machine.spawn(() => {
-						office.open.desk.send(user, "grant", 1).unwrap();
+						office.open.desk.send(user, "grant", 1, undefined, true).unwrap();
 						sent += 1;
 					});
 				}
@@ -85,11 +85,11 @@ export = () => {
 
 		it("waits as long as Retry-After says", () => {
 			withOffice((office, _, world) => {
-				office.ask((desk) => desk.send(USER, "grant", 1)).unwrap();
+				office.ask((desk) => desk.send(USER, "grant", 1, undefined, true)).unwrap();
 				const [opensAt, before] = [world.now() + 30, office.cloud.requests.size()];
 				office.cloud.intercept = () =>
 					world.now() < opensAt ? { status: 429, headers: { "retry-after": "30" } } : undefined;
-				office.ask((desk) => desk.send(USER, "grant", 1)).unwrap();
+				office.ask((desk) => desk.send(USER, "grant", 1, undefined, true)).unwrap();
 				same(office.cloud.requests.size() - before, 3, "requests");
 			});
 		});
@@ -97,9 +97,12 @@ export = () => {
 		it("reports HTTP 401 at the first write, and works once the API key is accepted", () => {
 			withOffice((office) => {
 				office.cloud.intercept = () => ({ status: 401 });
-				expectText(failureOf(office.ask((desk) => desk.send(USER, "grant", 1))).message, "HTTP 401");
+				expectText(
+					failureOf(office.ask((desk) => desk.send(USER, "grant", 1, undefined, true))).message,
+					"HTTP 401",
+				);
 				office.cloud.intercept = undefined;
-				office.ask((desk) => desk.send(USER, "grant", 1)).unwrap();
+				office.ask((desk) => desk.send(USER, "grant", 1, undefined, true)).unwrap();
 				same(office.waitingFor(USER), 1, "what waits");
 			});
 		});
@@ -108,7 +111,7 @@ export = () => {
 			withOffice((office, _, world) => {
 				office.cloud.ignoresVersions = true;
 				expectText(
-					failureOf(office.ask((desk) => desk.send(USER, "grant", 1))).message,
+					failureOf(office.ask((desk) => desk.send(USER, "grant", 1, undefined, true))).message,
 					"does not enforce the preconditions",
 				);
 				same(world.store(STORE).info(KEY), undefined, "the record");

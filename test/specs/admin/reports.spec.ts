@@ -16,34 +16,27 @@ function exploit(world: World): number {
 
 export = () => {
 	describe("the admin CLI's send", () => {
-		it("reports a missing record, and creates one for a key that is not a user's only on request", () => {
+		it("creates a missing record only on request", () => {
 			withOffice((office, _, world) => {
-				same(office.ask((desk) => desk.send(USER, "grant", 1)).unwrap().hasRecord, false, "hasRecord");
-				same(failureOf(office.ask((desk) => desk.send(8, "grant", 1, "a", false))).type, "not_found", "user 8");
-				for (const key of [
-					"1,234,567",
-					"1.23457E+09",
-					"Builderman",
-					"Player_1.2E+09",
-					"Player_nil",
-					"<@7>",
-					"user 7",
-				]) {
-					same(failureOf(office.ask((desk) => desk.send(key, "grant", 1))).type, "not_found", key);
+				for (const [who, key] of [
+					[USER, KEY],
+					["1,234,567", "1,234,567"],
+					["Guild_2", "Guild_2"],
+					["Player_7_slot2", "Player_7_slot2"],
+				] as const) {
+					const refusal = failureOf(office.ask((desk) => desk.send(who, "grant", 1)));
+					same(refusal.type, "not_found", key);
+					expectText(refusal.message, `"${key}" has no record`, "--create");
 					same(world.store(STORE).info(key), undefined, key);
-				}
-				office.ask((desk) => desk.send("Guild", "grant", 1, "a", true)).unwrap();
-				same(office.machine.warnings.size(), 0, "warnings so far");
-				for (const key of ["Guild_2", "Player_7_slot2"]) {
-					same(office.ask((desk) => desk.send(key, "grant", 1)).unwrap().hasRecord, false, key);
-					expectText(office.machine.warnings.join(), `"${key}" had no record`, "--create");
+					same(office.ask((desk) => desk.send(who, "grant", 1, "a", true)).unwrap().hasRecord, false, key);
+					must(world.store(STORE).info(key) !== undefined, `${key} was not created`);
 				}
 			});
 		});
 
 		it("reports when its id was used before, but not for its own write whose response was lost", () => {
 			withOffice((office, post, world) => {
-				const order = (id: string) => office.ask((desk) => desk.send(USER, "grant", 5, id)).unwrap();
+				const order = (id: string) => office.ask((desk) => desk.send(USER, "grant", 5, id, true)).unwrap();
 				same(order("a").repeated, false, "the first");
 				const sentAt = world.cloudTime();
 				world.wait(100);
@@ -59,7 +52,7 @@ export = () => {
 
 		it("reports that nothing was sent if it could not read the record", () => {
 			withOffice((office) => {
-				office.ask((desk) => desk.send(USER, "grant", 1)).unwrap();
+				office.ask((desk) => desk.send(USER, "grant", 1, undefined, true)).unwrap();
 				office.cloud.intercept = () => ({ status: 429, headers: { "retry-after": "600" } });
 				same(failureOf(office.ask((desk) => desk.send(USER, "grant", 1))).type, "roblox", "the error");
 			});

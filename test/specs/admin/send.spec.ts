@@ -125,7 +125,7 @@ export = () => {
 				withOffice((office, _, world) => {
 					const post = new Post(world, { driver: { migrations } });
 					for (const letter of ["1", "2"])
-						office.ask((desk) => desk.send(USER, "letter", letter, letter)).unwrap();
+						office.ask((desk) => desk.send(USER, "letter", letter, letter, true)).unwrap();
 					same(office.waitingFor(USER), 2, "what waits");
 					same(world.store(STORE).info(KEY)?.userIds.join(), `${USER}`, "user ids");
 					same(post.run(() => post.driver.peek(USER)).unwrap(), undefined, "what the game finds");
@@ -145,7 +145,7 @@ export = () => {
 					find: () => ({ coins: 9 }),
 				};
 				const post = new Post(world, { driver: { importLegacy } });
-				office.ask((desk) => desk.send(USER, "grant", 1)).unwrap();
+				office.ask((desk) => desk.send(USER, "grant", 1, undefined, true)).unwrap();
 				same(post.join().profile.data.coins, 10, "coins");
 			});
 		});

@@ -13,7 +13,7 @@ function rawIn({ world }: Scene): RawRecord {
 }
 
 function gift(office: Office, id?: string, value: unknown = 500) {
-	return office.ask((desk) => desk.sendToHandler(USER, "grant", value, id));
+	return office.ask((desk) => desk.sendToHandler(USER, "grant", value, id, true));
 }
 
 /** The original library stores "a", and an hour later "a b". Returns a moment between. */
@@ -119,7 +119,7 @@ export = () => {
 				mixed(library, (scene) => {
 					const { old, world } = scene;
 					const office = new Office(world);
-					office.ask((desk) => desk.send(USER, "grant", 5, "order")).unwrap();
+					office.ask((desk) => desk.send(USER, "grant", 5, "order", true)).unwrap();
 					// The key may as well be a driver's, which would refuse it afterwards.
 					same(office.ask((desk) => desk.reopen(USER)).unwrap().state, "unshared", "unasked");
 					const { state, movedMessages } = office.ask((desk) => desk.reopen(USER, true)).unwrap();
@@ -198,7 +198,7 @@ export = () => {
 					const moment = playedBefore(scene);
 					const office = new Office(scene.world);
 					office.ask((desk) => desk.erase(USER)).unwrap();
-					office.ask((desk) => desk.restore(USER, moment)).unwrap();
+					office.ask((desk) => desk.restore(USER, moment, { evenIfErased: true })).unwrap();
 					same(rawIn(scene).Meta, undefined, "Meta");
 					same(logOf(scene.play(scene.old, "c")), "a c", "the next session");
 				});

@@ -25,10 +25,10 @@ function keep(world: World, record: StoredRecord): number {
 }
 
 /** Expects the preview, the restore and its repetition to list the messages with these ids. */
-function expectListed(office: Office, at: number, ids: string): void {
+function expectListed(office: Office, at: number, ids: string, evenIfErased?: boolean): void {
 	for (const run of ["first", "repeated"]) {
-		const preview = office.ask((desk) => desk.preview(USER, at, { id: "r" })).unwrap();
-		const { waiting = [] } = office.ask((desk) => desk.restore(USER, at, { id: "r" })).unwrap();
+		const preview = office.ask((desk) => desk.preview(USER, at, { id: "r", evenIfErased })).unwrap();
+		const { waiting = [] } = office.ask((desk) => desk.restore(USER, at, { id: "r", evenIfErased })).unwrap();
 		same(waiting.map(({ id }) => id!).join(" "), ids, `the ${run} result`);
 		same(textOf(preview.waiting ?? []), textOf(waiting), `the ${run} preview`);
 	}
@@ -59,8 +59,8 @@ export = () => {
 				const at = keep(world, withMessages([letter("back")], [letter("included")]));
 				office.ask((desk) => desk.erase(USER)).unwrap();
 				for (const id of ["included", "fresh"])
-					office.ask((desk) => desk.send(USER, "letter", id, id)).unwrap();
-				expectListed(office, at, "back fresh");
+					office.ask((desk) => desk.send(USER, "letter", id, id, true)).unwrap();
+				expectListed(office, at, "back fresh", true);
 			});
 		});
 

@@ -29,7 +29,9 @@ export class Ticket {
 	}
 
 	public restore(moment: number): number {
-		return this.hourAfter(() => this.office.ask((desk) => desk.restore(USER, moment)).unwrap());
+		return this.hourAfter(() =>
+			this.office.ask((desk) => desk.restore(USER, moment, { evenIfErased: true })).unwrap(),
+		);
 	}
 
 	public restoreAt(moment: number): void {

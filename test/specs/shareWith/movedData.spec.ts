@@ -15,12 +15,12 @@ function send(gifts: GiftGame, coins: number, id?: string): number {
 }
 
 function sendToHandler(gifts: GiftGame, id: string): number {
-	gifts.office.ask((desk) => desk.sendToHandler(USER, "gift", { coins: 500 }, id)).unwrap();
+	gifts.office.ask((desk) => desk.sendToHandler(USER, "gift", { coins: 500 }, id, true)).unwrap();
 	return gifts.keepVersion();
 }
 
 function restore(gifts: GiftGame, moment: number): void {
-	gifts.office.ask((desk) => desk.restore(USER, moment)).unwrap();
+	gifts.office.ask((desk) => desk.restore(USER, moment, { evenIfErased: true })).unwrap();
 }
 
 /** Returns false for the read with which an update refreshes its cached value. For `decides` of a fault. */

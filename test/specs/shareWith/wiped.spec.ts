@@ -62,7 +62,7 @@ export = () => {
 				wipe(world);
 				const office = new Office(world);
 				same(office.ask((desk) => desk.look(USER)).unwrap().kind, "nothing", "the kind");
-				office.ask((desk) => desk.sendToHandler(USER, "grant", 5)).unwrap();
+				office.ask((desk) => desk.sendToHandler(USER, "grant", 5, undefined, true)).unwrap();
 			});
 		});
 

@@ -59,12 +59,13 @@ test("every command writes only after a confirmation, and during an audit entry 
 	await DeskScene.during(await builtServer(), async (scene) => {
 		await scene.exploit(2);
 		// Give reopen a key with only a message, and sweep an undo copy.
-		await scene.baton("send", "7", "grant", "--yes");
+		await scene.baton("send", "7", "grant", "--create", "--yes");
 		await scene.baton("restore", "1002", "1h", "--yes");
 		const examples: Record<string, string> = {
 			send: "1001 grant",
 			restore: "1001 1h",
 			reopen: "7 --to handler",
+			erase: "1001 --keep-versions",
 			sweep: "--undo-days 0",
 		};
 		const entries = new Set<string>();
@@ -104,7 +105,10 @@ test("a call that writes is stopped before its first write, if it is declared as
 	await DeskScene.during(built, async (scene) => {
 		const methods = new Set<string | undefined>();
 		scene.server.server.on("request", ({ method }: IncomingMessage) => methods.add(method));
-		assert.match((await scene.baton("send", "7", "grant", "--yes")).output, /tried to write without the audit log/);
+		assert.match(
+			(await scene.baton("send", "7", "grant", "--create", "--yes")).output,
+			/tried to write without the audit log/,
+		);
 		assert.deepEqual([...methods], ["GET"]);
 	});
 });

@@ -91,7 +91,7 @@ test("Desk sends, restores and erases on the record server", async () => {
 	const { Desk } = (await import(pathToFileURL(join(folder, "desk.js")).href)) as typeof Library;
 	const url = await startRecordServer("sqlite");
 	const desk = new Desk({ store: "PlayerData", recordServer: { url, token: TOKEN }, auditLog: false });
-	await desk.send(7, "grant", 1);
+	await desk.send(7, "grant", 1, undefined, { create: true });
 	// Forms and commands give texts.
 	const { kind, waiting } = await desk.look("7");
 	assert.deepEqual([kind, waiting.map(({ name, value }) => [name, value])], ["nothing", [["grant", 1]]]);
@@ -104,7 +104,7 @@ test("Desk sends, restores and erases on the record server", async () => {
 	const { data, userIds, writtenAt } = await desk.look(8);
 	assert.deepEqual([data, userIds, writtenAt! >= time], [RECORD.Data, [8], true]);
 	assert.equal((await desk.versions(8)).length >= 1, true);
-	await desk.erase(8);
+	await desk.erase(8, { purge: false });
 	await assert.rejects(desk.dataAt(8, new Date()), { type: "not_found" });
 	assert.equal((await desk.sweep()).journals, 0);
 	await desk.close();

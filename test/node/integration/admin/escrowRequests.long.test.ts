@@ -92,7 +92,7 @@ test("restore and erase handle players who have paid since, and a shard that has
 			`{"Data":{"CKEscrow":${ENVELOPE}},"Meta":{"Turn":1,"Migrations":[]}}`,
 			1012,
 		);
-		const [erasing, erased] = (await said("erase", "1012", "--yes")).split("Erased ");
+		const [erasing, erased] = (await said("erase", "1012", "--keep-versions", "--yes")).split("Erased ");
 		for (const output of [erasing!, erased!])
 			assert.match(output, new RegExp(`dropped[^]*${named.source}\n {2}buy on Stall`));
 		assert.doesNotMatch(readFileSync(join(scene.folder, "baton-audit.jsonl"), "utf8"), /gold|note/);

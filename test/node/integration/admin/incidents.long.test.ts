@@ -28,21 +28,14 @@ test("the admin CLI cleans up after an exploit, with a list from a spreadsheet",
 		const list = `\ufeffExploit;\r\n\r\nName;User ID\r\n${[...ids, 1001, 404].map((id) => `Ann; ${id} \r\n`).join("")}`;
 
 		scene.save("players.csv", `${list}Bob;1,23457E+09\r\n`);
-		assert.match((await bulk("erase")).error!.message, /row 66: "1,23457E\+09"/);
+		assert.match((await bulk("erase", "--purge", "--id", "erasure")).error!.message, /row 66: "1,23457E\+09"/);
 		scene.save("players.csv", list);
 		const time = scene.before.toISOString();
 		const { output: preview } = await scene.baton("restore", "--from", "players.csv", time);
 		assert.match(preview, /5 days ago. coins: 999999 becomes 10\n[^]*60 to do; 1 named twice; 1 cannot be done/);
-		const previewAt = async (at: string) => (await scene.baton("restore", "--from", "players.csv", at)).output;
-		const hour = time.slice(0, "2026-12-17T14".length);
-		assert.match(
-			await previewAt(`${hour}:30Z`),
-			/Note: .*:30:00.000Z is not a full UTC hour[^]*duplicates or destroys/,
-		);
-		assert.doesNotMatch(await previewAt(`${hour}:00Z`), /full UTC hour/);
 		assert.match((await scene.baton("look", "1001", "--at", time, "--json")).output, /"coins":\s*10\b/);
 		assert.match((await scene.baton("restore", "1001", time, "--id", "T1")).output, /counts once as "T1"/);
-		const { output: erasing } = await scene.baton("erase", "1001", "--id", "T1");
+		const { output: erasing } = await scene.baton("erase", "1001", "--purge", "--id", "T1");
 		assert.match(erasing, /Player_1001/);
 		assert.doesNotMatch(erasing, /counts once/);
 		assert.ok(!existsSync(file("baton-audit.jsonl")));
@@ -60,7 +53,8 @@ test("the admin CLI cleans up after an exploit, with a list from a spreadsheet",
 		assert.equal((await bulk("restore", time, "--audit-log", "other.jsonl")).counts.repeated, 60);
 		await holds(/"coins":999999,/);
 
-		const args = [join(scene.built, "baton.js"), "send", "grant", "-500", "--from", "players.csv", "--yes"];
+		const fine = ["send", "grant", "-500", "--id", "fine"];
+		const args = [join(scene.built, "baton.js"), ...fine, "--from", "players.csv", "--yes"];
 		const broken = spawn(process.execPath, args, { cwd: scene.folder, env: {}, stdio: "ignore" });
 		let writes = 0;
 		scene.server.server.on("request", ({ method, url }: IncomingMessage) => {
@@ -68,16 +62,25 @@ test("the admin CLI cleans up after an exploit, with a list from a spreadsheet",
 				broken.kill("SIGKILL");
 		});
 		assert.notEqual((await once(broken, "exit"))[1], null, "the run was not broken off");
-		const { done = 0, repeated = 0, failed } = (await bulk("send", "grant", "-500")).counts;
+		const { done = 0, repeated = 0, failed } = (await bulk(...fine)).counts;
 		assert.deepEqual([done > 0, repeated > 0, done + repeated, failed], [true, true, 60, 1]);
 		await holds(/"Inbox":\[\{[^{]*"Value":-500[^{]*\}\]/);
 
-		assert.deepEqual((await bulk("erase", "--purge")).counts, { done: 60, duplicate: 1, nothing: 1 });
+		assert.deepEqual((await bulk("erase", "--purge", "--id", "erasure")).counts, {
+			done: 60,
+			duplicate: 1,
+			nothing: 1,
+		});
 		assert.equal(await scene.read("?prefix=Player_"), '{"keys":[]}');
 		assert.match((await scene.baton("look", "1001", "--at", time)).output, /no version exists/);
 		// As after a backup: the log knows the erasure, and the record is there.
 		await scene.player(1001, '{"coins":1}');
-		assert.deepEqual((await bulk("erase", "--purge")).counts, { done: 1, repeated: 60, duplicate: 1 });
+		await scene.sql(`UPDATE baton_records SET written = ${scene.before.getTime()} WHERE key = 'Player_1001'`);
+		assert.deepEqual((await bulk("erase", "--purge", "--id", "erasure")).counts, {
+			done: 1,
+			repeated: 60,
+			duplicate: 1,
+		});
 		assert.equal(await scene.read("Player_1001"), "");
 
 		const log = readFileSync(file("baton-audit.jsonl"), "utf8");
@@ -86,7 +89,7 @@ test("the admin CLI cleans up after an exploit, with a list from a spreadsheet",
 		assert.doesNotMatch(log, /coins/);
 
 		scene.save("players.csv", "key\n=1+1\n");
-		await bulk("send", "grant", "--out", "results.csv");
+		await bulk("send", "grant", "--id", "formula", "--out", "results.csv");
 		assert.match(readFileSync(file("results.csv"), "utf8"), /^2,"'=1\+1","failed"/m);
 	}));
 
@@ -123,7 +126,7 @@ test("Desk rejects invalid arguments, and preserves unusual stored values", () =
 			5,
 		);
 		await scene.player(4, '{"item":"sword"}', ',"PendingTransaction":{"Key":"CKTxn_a","Token":"t"}');
-		assert.deepEqual([(await desk.erase(5)).copies, (await desk.erase(5)).copies], [1, 0]);
+		for (const copies of [1, 0]) assert.equal((await desk.erase(5, { purge: false })).copies, copies);
 		for (const options of [{}, { at: new Date() }])
 			assert.deepEqual((await desk.look(4, options)).data, { item: "coin" });
 		await desk.restore(4, new Date());
@@ -145,14 +148,14 @@ test("Desk rejects invalid arguments, and preserves unusual stored values", () =
 		assert.deepEqual([(await desk.reopen(6)).state, (await desk.reopen(4)).state], ["open", "unshared"]);
 
 		await desk["thread"].end();
-		const sends = [1, 2, 3].map((count) => desk.send(7, "grant", count));
+		const sends = [1, 2, 3].map((count) => desk.send(7, "grant", count, undefined, { create: true }));
 		assert.equal(await desk.close(), true);
 		await Promise.all(sends);
 		assert.match(await scene.read("Player_7"), /"Value":1.*"Value":2.*"Value":3/);
 		await assert.rejects(desk.look(7), { type: "closed" });
 
 		const unlogged = await scene.desk(scene.folder);
-		await assert.rejects(unlogged.send(8, "grant"), /audit log/);
+		await assert.rejects(unlogged.send(8, "grant", 1, undefined, { create: true }), /audit log/);
 		await unlogged.close();
 		assert.equal(await scene.read("Player_8"), "");
 	}));

@@ -28,14 +28,14 @@ test("the admin CLI explains a beginner's mistakes", async () => {
 	const refused = baton(`${stopped}/records`, "look", "7");
 
 	for (const words of [["500"], ["coins=500", "item=sword"]]) {
-		const { code, output } = await baton(url, "send", "7", ...words, "--yes");
-		assert.equal(code, 0, output);
-		assert.ok(output.includes(`Warning: "${words[0]!}" is read as the message's name`), output);
+		const { code, output } = await baton(url, "send", "7", ...words, "--create", "--yes");
+		assert.equal(code, 1, output);
+		assert.ok(output.includes(`"${words[0]!}" looks like a value`), output);
 	}
 	for (const words of [["reset"], ["500", "1"]])
-		assert.doesNotMatch((await baton(url, "send", "7", ...words, "--yes")).output, /Warning/);
+		assert.equal((await baton(url, "send", "7", ...words, "--create", "--yes")).code, 0);
 
-	for (const words of [["look", "7"], ["versions", "7"], ["erase", "7", "--yes"], ["sweep"]]) {
+	for (const words of [["look", "7"], ["versions", "7"], ["erase", "7", "--purge", "--yes"], ["sweep"]]) {
 		const { code, output } = await baton(url.replace(/\/records$/, ""), ...words, "--json");
 		assert.equal(code, 1, output);
 		assert.match(output, /"type":"roblox".*BATON_SERVER.*\/records/);

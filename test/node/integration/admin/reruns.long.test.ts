@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { HOUR } from "../../../../server/src/database.ts";
 import { DeskScene } from "../../../../tools/cloud/deskScene.ts";
 import { builtServer } from "../builds.ts";
 
@@ -28,13 +29,15 @@ test("a list can run again, with the audit log and without it", () =>
 			assert.equal(results.split(`version of ${scene.honestAt.toISOString()}`).length - 1, ids.length, results);
 		}
 
-		await run("send", "grant", "--value-column", "coins");
-		assert.match(await run("send", "grant", "--value-column", "coins"), /1002,"repeated".*The value is 2/);
+		const grant = ["send", "grant", "--value-column", "coins", "--id", "grant"];
+		await run(...grant);
+		assert.match(await run(...grant), /1002,"repeated".*The value is 2/);
 		scene.save("changed.csv", "user id,coins\n1002,20");
-		const changed = await scene.baton("send", "grant", "--value-column", "coins", "--from", "changed.csv", "--yes");
-		assert.match(changed.output, /row 2 was sent with 2, and now has 20/);
-		assert.match((await scene.baton("send", "grant", "--from", "changed.csv")).output, /1 without a value/);
-		await run("send", "give", "item=sword", "--field-column", "coins");
+		const changed = await scene.baton(...grant, "--from", "changed.csv", "--yes");
+		assert.match(changed.output, /was sent with 2, and now has 20/);
+		const bare = await scene.baton("send", "grant", "--from", "changed.csv", "--id", "bare");
+		assert.match(bare.output, /1 without a value/);
+		await run("send", "give", "item=sword", "--field-column", "coins", "--id", "swords");
 		const desk = await scene.desk();
 		const { waiting } = await desk.look(1003);
 		assert.deepEqual(
@@ -47,21 +50,21 @@ test("a list can run again, with the audit log and without it", () =>
 		assert.match((await scene.baton("sweep", "--undo-days", "0", "--yes")).output, /Removed: 3 copies for undo/);
 		assert.doesNotMatch(await scene.read("?prefix=Player_"), /CKUndo/);
 
-		const warned = async (id: string, ...args: Array<string>): Promise<string> =>
-			(await scene.baton(...args, "--id", id, "--from", "changed.csv", "--yes")).output;
-		await warned("outage", "send", "grant", "500");
-		assert.doesNotMatch(await warned("outage", "send", "grant", "500"), /BatonWarning/);
-		assert.match(await warned("outage", "send", "grant", "900"), /row 2 was sent with 500, and now has 900/);
+		const outcome = async (id: string, ...args: Array<string>): Promise<string> => {
+			const { code, output } = await scene.baton(...args, "--id", id, "--from", "changed.csv", "--yes");
+			return `${code} ${output}`;
+		};
+		await outcome("outage", "send", "grant", "500");
+		assert.match(await outcome("outage", "send", "grant", "500"), /^0 /);
+		assert.match(await outcome("outage", "send", "grant", "900"), /^1 [^]*was sent with 500, and now has 900/);
 		assert.match(
-			await warned("outage", "send", "gems", "500"),
-			/row 2 got grant under this id, so gems is not sent/,
+			await outcome("outage", "send", "gems", "500"),
+			/^1 [^]*got grant under this id, so gems is not sent/,
 		);
-		await warned("dupe", ...restore);
-		assert.doesNotMatch(await warned("dupe", ...restore), /BatonWarning/);
-		assert.match(
-			await warned("dupe", "restore", new Date().toISOString()),
-			/row 2 was restored to .* under this id/,
-		);
+		await outcome("dupe", ...restore);
+		assert.match(await outcome("dupe", ...restore), /^0 /);
+		const hourEarlier = new Date(scene.before.getTime() - HOUR).toISOString();
+		assert.match(await outcome("dupe", "restore", hourEarlier), /^1 [^]*was restored to .* under this id/);
 	}));
 
 test("the admin CLI serves a game that has switched from ProfileStore", () =>
@@ -75,24 +78,20 @@ test("the admin CLI serves a game that has switched from ProfileStore", () =>
 		assert.match(await said("send", "1", "grant", "500", "--yes"), /add --to handler/);
 
 		scene.save("list.csv", "2\n");
-		const send = ["send", "grant", "500", "--from", "list.csv", "--yes"];
-		assert.match(await said(...send), /Warning: .*--to handler/);
+		const send = ["send", "grant", "500", "--from", "list.csv", "--id", "outage", "--yes"];
+		assert.match(await said(...send), /add --to handler/);
 		assert.match(await said(...send, "--to", "handler"), /^1 done/m);
 		assert.match(await said(...send, "--to", "handler"), /^1 repeated.\n.*put only those rows in a file/m);
 		assert.match(await said("look", "2"), /It is not locked.\n1 message is waiting for a handler:\n.*"value":500/);
 		assert.doesNotMatch(await scene.read("Player_2"), /Inbox/);
 
-		assert.match(await said("send", "3", "grant", "500", "--yes"), /--to handler/);
+		assert.match(await said("send", "3", "grant", "500", "--create", "--yes"), /--to handler/);
 		assert.match(await said("reopen", "3", "--yes"), /Nothing was changed.*--to handler/);
 		assert.match(
 			await said("reopen", "3", "--yes", "--to", "handler"),
 			/is open to ProfileStore.*\n1 message will go to a handler/,
 		);
 		assert.doesNotMatch(await scene.read("Player_3"), /ActiveSession|"Data"/);
-
-		const { code, output } = await scene.baton("send", "Guild_2", "grant", "5", "--yes", "--json");
-		assert.equal(code, 0, output);
-		assert.match(output, /Warning: "Guild_2" had no record/);
 	}));
 
 test("a list runs again after a backup is restored, although the audit log has every row", () =>

@@ -1,0 +1,130 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { setTimeout as pause } from "node:timers/promises";
+import { DeskScene } from "../../../../tools/cloud/deskScene.ts";
+import { builtServer } from "../builds.ts";
+
+const built = await builtServer();
+
+/** Runs a command that must be refused and write nothing. Returns the corrected commands that it prints. */
+async function refused(scene: DeskScene, command: string, why: RegExp): Promise<Array<string>> {
+	const stored = async () => {
+		const { keys } = JSON.parse(await scene.read("?prefix=Player_")) as { keys: Array<string> };
+		return Promise.all(keys.map((key) => scene.read(encodeURIComponent(key))));
+	};
+	const before = await stored();
+	const { code, output } = await scene.baton(...command.split(" "));
+	assert.equal(code, 1, output);
+	assert.match(output, why);
+	assert.deepEqual(await stored(), before);
+	return [...output.matchAll(/^ {2}npx baton (.*)$/gm)].map((match) => match[1]!);
+}
+
+async function run(scene: DeskScene, command: string): Promise<string> {
+	const { code, output } = await scene.baton(...command.split(" "));
+	assert.equal(code, 0, output);
+	return output;
+}
+
+async function withDesk(scene: DeskScene, body: (desk: Awaited<ReturnType<DeskScene["desk"]>>) => Promise<unknown>) {
+	const desk = await scene.desk();
+	await body(desk).finally(() => desk.close());
+}
+
+const countIn = (record: string, text: string) => record.split(text).length - 1;
+
+test("a payment that would reach nobody is refused, with the corrected command", () =>
+	DeskScene.during(built, async (scene) => {
+		await scene.player(7, '{"coins":0}');
+		scene.save("list.csv", "7\n");
+		const list = "send --from list.csv grant 500 --yes";
+		assert.deepEqual(await refused(scene, list, /give the id that it printed/), [`${list} --id <name>`]);
+		for (const month of ["december", "january", "january"]) await run(scene, `${list} --id ${month}`);
+		assert.equal(countIn(await scene.read("Player_7"), '"Value":500'), 2);
+		await refused(scene, "send --from list.csv grant 900 --yes --id january", /was sent with 500, and now has 900/);
+
+		const [create] = await refused(scene, "send 77 grant 500 --yes", /Player_77/);
+		assert.equal(create, "send 77 grant 500 --yes --create");
+		await run(scene, create);
+		scene.save("typo.csv", "78\n");
+		assert.match(
+			(await refused(scene, "send --from typo.csv grant 5 --yes --id x", /Player_78/)).join(),
+			/--create$/,
+		);
+
+		for (const [typed, plain] of [
+			["coins=1,500", "coins=1500"],
+			["1.500", "1500"],
+			["coins=1,5", "coins=1.5"],
+		]) {
+			const corrected = await refused(scene, `send 7 grant ${typed!} --yes`, /can be misread/);
+			assert.deepEqual(corrected, [`send 7 grant ${plain!} --yes`]);
+		}
+		await refused(scene, "send 7 grant coins=1 coins=2 --yes", /coins is given twice/);
+		await run(scene, "send 7 grant code=007 price=1.5 --yes");
+		assert.match(await scene.read("Player_7"), /"code":"007"/);
+
+		const Meta = { Turn: 1, Migrations: ["CKShareWith"], KeepsOut: "CKShareWith" };
+		const shared = { Data: {}, MetaData: { SessionLoadCount: 1 }, GlobalUpdates: [0, []], Meta };
+		await scene.put("Player_2", JSON.stringify(shared), 2);
+		await withDesk(scene, async (desk) => {
+			await assert.rejects(desk.send(2, "grant", 500), { type: "invalid_record", message: /sendTo/ });
+			await assert.rejects(desk.send(79, "grant", 500), { type: "not_found" });
+		});
+		const choices = await refused(scene, "send 2 grant 500 --yes", /shared with ProfileStore/);
+		assert.deepEqual(choices, ["send 2 grant 500 --yes --to handler", "send 2 grant 500 --yes --to driver"]);
+		for (const choice of choices) await run(scene, choice);
+	}));
+
+test("erased data stays erased, and new data survives a repeated list", () =>
+	DeskScene.during(built, async (scene) => {
+		const [ann, bob] = await scene.exploit(2);
+		const choices = await refused(scene, `erase ${ann!} --yes`, /keeps old versions/);
+		assert.deepEqual(choices, [`erase ${ann!} --yes --purge`, `erase ${ann!} --yes --keep-versions`]);
+		await withDesk(scene, (desk) => assert.rejects(desk.erase(ann!), { type: "misuse", message: /purge/ }));
+		await run(scene, choices[1]!);
+
+		const [anyway] = await refused(scene, `restore ${ann!} 1h --yes`, /has been erased since/);
+		await withDesk(scene, (desk) => assert.rejects(desk.restore(ann!, scene.before), /evenIfErased/));
+		await run(scene, anyway!);
+		assert.match(await scene.read(`Player_${ann!}`), /"coins":10\b/);
+
+		scene.save("list.csv", `${ann!}\n${bob!}\n`);
+		const list = "erase --from list.csv --keep-versions --yes";
+		await refused(scene, list, /needs an id/);
+		await run(scene, `${list} --id january`);
+		await pause(5);
+		await scene.player(ann!, '{"coins":3}');
+		await refused(scene, `${list} --id january`, /has new data since/);
+		await withDesk(scene, async (desk) => {
+			await desk.erase(bob!, { purge: true, id: "ticket" });
+			await pause(5);
+			await scene.put(`Player_${bob!}_slot2`, '{"Data":{},"Meta":{"Turn":1,"Migrations":[]}}', bob!);
+			await assert.rejects(desk.erase(bob!, { purge: true, id: "ticket" }), /has new data since/);
+		});
+		await run(scene, `${list} --id february`);
+		assert.doesNotMatch(await scene.read("?prefix=Player_"), /Player_/);
+	}));
+
+test("a restored list keeps its total", () =>
+	DeskScene.during(built, async (scene) => {
+		const [cheater, friend] = await scene.exploit(2);
+		const gift = (from: string) => ({ Id: `${Math.floor(Date.now() / 1000)}~0a1b-2c@${from}`, Name: "gift" });
+		const Inbox = JSON.stringify([gift(`Player_${cheater!}`), gift("Player_5")]);
+		await scene.sql(
+			`UPDATE baton_records SET body = replace(body, '"Turn":1', '"Turn":1,"Inbox":${Inbox}') WHERE user_id = ${friend!}`,
+		);
+		scene.save("list.csv", `${cheater!}\n${friend!}\n`);
+		const halfPast = new Date(scene.before.getTime() - 1_800_000).toISOString();
+		const [corrected] = await refused(scene, `restore --from list.csv ${halfPast} --yes`, /not a full UTC hour/);
+		assert.match(corrected!, /:00:00.000Z --yes$/);
+		await withDesk(scene, (desk) =>
+			assert.rejects(desk.restore(friend!, new Date(halfPast), { senders: [] }), /not a full UTC hour/),
+		);
+		const senders = async () =>
+			/"Inbox":\[.*?\]/.exec(await scene.read(`Player_${friend!}`))![0].match(/(?<=@)Player_\d+/g);
+		assert.match(await run(scene, `${corrected!} --id exploit`), /1 lose waiting gifts/);
+		assert.deepEqual(await senders(), ["Player_5"]);
+		await run(scene, "undo --from list.csv --id exploit --yes");
+		assert.deepEqual(await senders(), [`Player_${cheater!}`, "Player_5"]);
+	}));
