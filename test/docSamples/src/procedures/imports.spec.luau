@@ -13,7 +13,7 @@ local IMPORTS_GUILDS = {
 	end,
 }
 
--- Neither sample supplies the old game's purchase ids, and no leaderboard has its scores.
+-- The sample does not supply the old game's purchase ids, and no leaderboard has its scores.
 local IMPORTED_REGULARS = Regulars.report({ buyer = 400, score = "none" })
 
 local function start(cloud, language, name)
@@ -26,14 +26,13 @@ local function storeCoins(cloud, coins)
 	end
 end
 
--- What old code without Baton has stored for the regulars. It keeps purchase ids in the key's metadata.
+-- What old code without Baton has stored for the regulars.
 local function storeRegulars(old)
 	old.server:run(function()
 		local stores = old.server.game:GetService("DataStoreService")
 		for userId, coins in Regulars.COINS do
-			local purchases = if userId == Regulars.BUYER then { Regulars.STORED_PURCHASE } else nil
 			stores:GetDataStore("PlayerData"):UpdateAsync(`Player_{userId}`, function()
-				return coins, { userId }, { purchases = purchases }
+				return coins, { userId }
 			end)
 		end
 		stores:GetDataStore("Guilds"):SetAsync(Features.GUILD, Regulars.BANK)
@@ -74,93 +73,6 @@ local importPlain = Live.scenario(function(cloud, language, closesOldServers)
 	end
 	local last = start(cloud, language, "plainImport")
 	return `{last.coinsOf(1, 2, 3, 4)}; {Regulars.revisit(last)}`
-end)
-
--- Starts an old server with the page's code that marks a record as in use. `coins` holds each player's unsaved total.
-local function startMarking(cloud, language)
-	local server, sample = Live.loadSample(cloud, language, "markingCode")
-	local old = { server = server, coins = {}, isImported = sample.isImported }
-	local players = {}
-	function old.join(userId)
-		players[userId] = server:join(userId).player
-		old.coins[userId] = server:run(function()
-			return sample.load(players[userId])
-		end)
-		return old.coins[userId]
-	end
-	function old.save(userId, isLeaving, delay)
-		server:run(function()
-			server.globals.task.delay(delay or 0, sample.save, players[userId], old.coins[userId], isLeaving)
-		end)
-		cloud:wait(1)
-	end
-	return old
-end
-
-local importBesideOldServers = Live.scenario(function(cloud, language, driver)
-	storeCoins(cloud, { 100, 100, 100 })
-	local old, new = startMarking(cloud, language), start(cloud, language, driver)
-	storeRegulars(old)
-	for _, userId in { 1, 2, 3, 4 } do
-		old.join(userId)
-	end
-	old.coins[1] -= 50
-	old.coins[2] += 50
-	old.coins[4] += 5
-	old.save(2, true)
-	old.save(4, false)
-	-- User 1 reaches the new server before the old server's last save.
-	old.save(1, true, 5)
-	new.trade(new.join(1), new.join(2), 10)
-	new.earn(new.join(5), 7)
-	new.leave(1)
-	new.leave(5)
-	assert(old.join(1) == nil and old.join(5) == nil, "the old code has loaded a record of Baton")
-	new.crash()
-	old.server:crash()
-	cloud:wait(600)
-	local last = start(cloud, language, driver)
-	return `{last.coinsOf(1, 2, 3, 4, 5)}; {Regulars.revisit(last)}`
-end)
-
--- An old server pays 10 coins each to the imported user 1, and to user 2, who is playing on it. User 2 then gives 50
--- away, and reaches the new server before the last save. `keeps` says what the payment's write leaves alone.
-local payFromOldServer = Live.scenario(function(cloud, language, keeps)
-	storeCoins(cloud, { 100, 100 })
-	local old, new = startMarking(cloud, language), start(cloud, language, "markedImport")
-	new.coinsOf(1)
-	old.join(2)
-	old.server:run(function()
-		local store = old.server.game:GetService("DataStoreService"):GetDataStore("PlayerData")
-		for userId = 1, 2 do
-			store:UpdateAsync(`Player_{userId}`, function(saved, info)
-				if keeps.imported and old.isImported(saved) then
-					return nil
-				end
-				return (tonumber(saved) or 0) + 10, { userId }, if keeps.metadata then info:GetMetadata() else nil
-			end)
-		end
-	end)
-	old.coins[2] += 10 - 50
-	old.save(2, true, 5)
-	return new.coinsOf(2, 1)
-end)
-
--- A new server pays user 1, who is playing on an old one, and user 2, who is offline and not imported.
-local payFromNewServer = Live.scenario(function(cloud, language)
-	storeCoins(cloud, { 100, 100 })
-	local old, new = startMarking(cloud, language), start(cloud, language, "markedImport")
-	old.join(1)
-	local isSent = pcall(new.pay, 1, 10)
-	new.pay(2, 10)
-	old.coins[1] += 5
-	old.save(1, true)
-	return `{isSent}, {new.coinsOf(1, 2)}`
-end)
-
-local retryOldPurchase = Live.scenario(function(cloud, language)
-	storeRegulars(startPlain(cloud))
-	return Regulars.revisit(start(cloud, language, "importWithPurchases"))
 end)
 
 local createWithPurchaseIds = Live.scenario(function(cloud)
@@ -206,25 +118,6 @@ return function()
 		it(`an import from plain DataStores keeps every coin only if the old servers are closed ({language})`, function()
 			expect(importPlain(language, true)).to.equal(`60 140 100 7; {IMPORTED_REGULARS}`)
 			expect(importPlain(language, false)).to.equal(`0 140 100 7; {IMPORTED_REGULARS}`)
-		end)
-
-		it(`an import beside old servers keeps every coin only if the driver reads their mark ({language})`, function()
-			expect(importBesideOldServers(language, "markedImport")).to.equal(`40 160 100 5 7; {IMPORTED_REGULARS}`)
-			expect(importBesideOldServers(language, "plainImport")).to.equal(`90 160 100 5 7; {IMPORTED_REGULARS}`)
-		end)
-
-		it(`an old server's payment must leave imported records and the mark alone ({language})`, function()
-			expect(payFromOldServer(language, { imported = true, metadata = true })).to.equal("60 100")
-			expect(payFromOldServer(language, { metadata = true })).to.equal("60 10")
-			expect(payFromOldServer(language, { imported = true })).to.equal("110 100")
-		end)
-
-		it(`a new server cannot pay somebody who is playing on an old one ({language})`, function()
-			expect(payFromNewServer(language)).to.equal("false, 105 110")
-		end)
-
-		it(`a format that returns the old purchase ids grants a retried receipt once ({language})`, function()
-			expect(retryOldPurchase(language)).to.equal(Regulars.report({ score = "none" }))
 		end)
 
 		it(`a later migration reaches a returning player ({language})`, function()

@@ -1,5 +1,4 @@
 -- Follows the procedures of docs/record-server.md in the game. operations.long.test.ts runs the page's shell commands.
-local DropInHost = require(script.Parent.dropInHost)
 local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)
@@ -31,90 +30,9 @@ local function guildsOnRecordServer(host)
 	return Features.newGuilds(host.Baton, { backend = host.sample.backend })
 end
 
--- Starts a server of a sample, with the game's message on both drivers. `gift` has that message's options.
-local function start(cloud, language, name, gift)
-	local version = { guilds = guildsOnRecordServer, gift = gift }
-	local host = Live.startSample(cloud, language, name, version)
-	if host.sample.dataStoreData then
-		host.server:run(function()
-			Features.defineGift(host.Baton, host.sample.dataStoreData, version)
-		end)
-	end
-	return host
+local function start(cloud, language, name)
+	return Live.startSample(cloud, language, name, { guilds = guildsOnRecordServer })
 end
-
-local move = Live.scenario(function(cloud, language, version)
-	serveRecords(cloud)
-	local old, crashing = Live.startDriver(cloud), Live.startDriver(cloud)
-	Live.payVeterans(old, 4)
-	Regulars.play(old)
-	old.trade(old.join(1), old.join(2), 30)
-	crashing.earn(crashing.join(3), 5)
-	crashing.crash()
-	old.server:close()
-	cloud:wait(60)
-
-	local new = start(cloud, language, version)
-	new.trade(new.join(1), new.join(2), 10)
-	new.earn(new.join(5), 7)
-	-- User 4 has not moved yet.
-	new.pay(4, 20)
-	new.crash()
-	local last = start(cloud, language, version)
-	return `{last.coinsOf(1, 2, 3, 4, 5)}; {Regulars.revisit(last)}`
-end)
-
-local moveWithoutOldMessage = Live.scenario(function(cloud, language)
-	serveRecords(cloud)
-	local old = Live.startDriver(cloud)
-	Regulars.play(old)
-	old.server:close()
-	cloud:wait(60)
-	return Live.startSample(cloud, language, "movedGame").coinsOf(Regulars.RECIPIENT)
-end)
-
-local moveSharingGame = Live.scenario(function(cloud, language)
-	serveRecords(cloud)
-	local old = DropInHost.start(cloud, { keyPrefix = "Player_" })
-	Regulars.play(old)
-	old.server:close()
-	cloud:wait(60)
-	return Regulars.revisit(start(cloud, language, "movedSharingGame", { receiveShared = true }))
-end)
-
--- User 1 is paid under one id before and after the move.
-local resendAfterMove = Live.scenario(function(cloud, language)
-	serveRecords(cloud)
-	local old = Live.startDriver(cloud)
-	Live.payVeterans(old, 1)
-	old.pay(1, 10, "prize")
-	old.server:close()
-	cloud:wait(60)
-	local new = start(cloud, language, "movedGame")
-	new.pay(1, 10, "prize")
-	return new.coinsOf(1)
-end)
-
--- The game has an importer of its own, which has imported user 1 but not user 2. Returns what the rehearsal finds for
--- user 1, and the coins of both after the move.
-local moveImporter = Live.scenario(function(cloud, language, version)
-	serveRecords(cloud)
-	cloud:store("PlayerData"):set("Player_1", 100)
-	cloud:store("PlayerData"):set("Player_2", 200)
-	local old = Live.startDriver(cloud, {
-		importLegacy = function(coins)
-			return { coins = coins }
-		end,
-	})
-	old.earn(old.join(1), 5)
-	old.server:close()
-	cloud:wait(60)
-	local studio, sample = Live.loadSample(cloud, language, version, true)
-	local rehearsed = studio:run(function()
-		return sample.playerData:peek(1):unwrap()
-	end)
-	return `rehearsal {rehearsed and rehearsed.coins}, players {start(cloud, language, version).coinsOf(1, 2)}`
-end)
 
 local restoreBackup = Live.scenario(function(cloud, language)
 	local database = serveRecords(cloud)
@@ -167,32 +85,6 @@ end)
 
 return function()
 	for _, language in Live.LANGUAGES do
-		it(`players keep their data on the record server only if they are moved ({language})`, function()
-			-- What the page says that the move leaves out.
-			local moved = Regulars.report({ buyer = 400, bank = 0, score = "none" })
-			expect(move(language, "movedGame")).to.equal(`60 140 105 120 7; {moved}`)
-			local reset = Regulars.report({ gift = "0 0", buyer = 200, member = 0, bank = 0 })
-			expect(move(language, "newGame")).to.equal(`-10 10 0 20 7; {reset}`)
-		end)
-
-		it(`a waiting gift is lost unless the DataStore's driver defines its message too ({language})`, function()
-			expect(moveWithoutOldMessage(language)).to.equal("100")
-		end)
-
-		it(`the move loses a waiting gift of ProfileStore's API, even with receiveShared ({language})`, function()
-			local moved = Regulars.report({ gift = "70 100", buyer = 400, bank = 0, score = "none" })
-			expect(moveSharingGame(language)).to.equal(moved)
-		end)
-
-		it(`a message that is sent again under its id after the move pays again ({language})`, function()
-			expect(resendAfterMove(language)).to.equal("120")
-		end)
-
-		it(`a game that imports moves only if each driver's own options win ({language})`, function()
-			expect(moveImporter(language, "movedImporter")).to.equal("rehearsal 105, players 105 200")
-			expect(moveImporter(language, "replacedImporter")).to.equal("rehearsal nil, players 0 0")
-		end)
-
 		it(`a backup of a running game keeps its trades whole, but has no scores ({language})`, function()
 			expect(restoreBackup(language)).to.equal(`70 130 100 0; {Regulars.report({ score = 65 })}`)
 		end)

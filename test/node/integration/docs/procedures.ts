@@ -28,7 +28,6 @@ const WITHOUT_ATTACH = [/^playerData.attach\(\)/m, ""] as const;
 
 const sharingDriver = { page: SWITCH, has: /StartSessionAsync[^]*shareWith/, exports: DRIVER };
 const repair = { page: "docs/incidents.md", has: /isSound/, exports: DRIVER };
-const markedImport = { page: IMPORTING, has: /our old code/, exports: DRIVER };
 
 const NEXT_MIGRATION = {
 	ts: [/(isSound: true \}\) \})\]/, '$1, { name: "next", migrate: (data) => data }]'],
@@ -44,38 +43,6 @@ const NAMED_BACKEND = {
 
 const STRICT_CHECK = { ts: [/!data\.isSound \|\| /, ""], luau: [/not data\.isSound or /, ""] } as const;
 
-// An old game that keeps each player's purchase ids in the key's metadata.
-const PURCHASE_IDS = {
-	ts: [/, lock \}/, ", lock, purchaseIds: (key!.metadata as { purchases?: Array<string> }).purchases }"],
-	luau: [/, lock =/, ", purchaseIds = key.metadata.purchases$&"],
-} as const;
-
-// A game that already imports from plain DataStores, as it is rehearsed in Studio.
-const OWN_IMPORTER = {
-	ts: [/options = \{/, '$& studio: "live" as const, importLegacy: (coins: unknown) => ({ coins: coins as number }),'],
-	luau: [/options = \{/, '$& studio = "live", importLegacy = function(coins) return { coins = coins } end,'],
-} as const;
-
-// A game that has come from the drop-in.
-const SHARING = {
-	ts: [/"PlayerData"/, '"PlayerStore", shareWith: "ProfileStore" as const'],
-	luau: [/"PlayerData"/, '"PlayerStore", shareWith = "ProfileStore"'],
-} as const;
-
-const SHARED_OPTIONS_WIN = {
-	ts: [/migrateImports: false,/, "$& ...(options as object),"],
-	luau: [/own\[name\] == nil/, "true"],
-} as const;
-
-function movedGame(...changes: ReadonlyArray<Readonly<Record<Language, Change>>>): Sample {
-	return {
-		page: RECORDS,
-		has: /Moved/,
-		exports: [...DRIVER, "backend", "dataStoreData"],
-		changes: (language) => [NAMED_BACKEND, ...changes].map((change) => change[language]),
-	};
-}
-
 /** Returns the sample of "Waiting gifts". Its message gets another name, since the procedures' game has a "gift". */
 function waitingGifts(language: Language): string {
 	const sample: Sample = { page: SWITCH, has: /receiveShared/, changes: () => [[/"gift"/, '"old gift"']] };
@@ -84,9 +51,6 @@ function waitingGifts(language: Language): string {
 
 const SAMPLES: Readonly<Record<string, Sample>> = {
 	plainImport: { page: IMPORTING, has: /Before Baton, each key/, exports: DRIVER },
-	markingCode: { page: IMPORTING, has: /isImported/, exports: ["isImported", "load", "save"] },
-	markedImport,
-	importWithPurchases: { ...markedImport, changes: (language) => [PURCHASE_IDS[language]] },
 	laterMigration: { page: IMPORTING, has: /gold becomes coins/, exports: DRIVER },
 	locklessField: { page: "docs/lockless.md", has: /level/, exports: ["guilds"] },
 	sharingDriver: { ...sharingDriver, changes: () => [WITHOUT_ATTACH] },
@@ -96,14 +60,10 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
 	importingDriver: { page: IMPORTING, has: /fromProfileStore\(/, exports: DRIVER },
 	newGame: {
 		page: RECORDS,
-		has: /^(?![^]*Moved)[^]*recordServer/,
+		has: /recordServer/,
 		exports: [...DRIVER, "backend"],
 		changes: (language) => [NAMED_BACKEND[language]],
 	},
-	movedGame: movedGame(),
-	movedSharingGame: movedGame(SHARING),
-	movedImporter: movedGame(OWN_IMPORTER),
-	replacedImporter: movedGame(OWN_IMPORTER, SHARED_OPTIONS_WIN),
 	rollback: { page: "docs/support.md", has: /restoreAt\(userId, hour/ },
 	repair: { ...repair, changes: () => [WITHOUT_ATTACH] },
 	repairAndMigration: { ...repair, changes: (language) => [WITHOUT_ATTACH, NEXT_MIGRATION[language]] },
