@@ -65,5 +65,5 @@ export function readValue(words: ReadonlyArray<string>): unknown {
 	});
 	const twice = fields.find(([name], at) => fields.findIndex(([other]) => other === name) < at);
 	if (twice !== undefined) throw new UsageError(`the field ${twice[0]} is given twice. Remove one`);
-	return Object.fromEntries(fields) as unknown;
+	return Object.fromEntries(fields);
 }

@@ -28,11 +28,11 @@ function threadsFor(loads: number): number {
 		const { server, store } = new Lobby(world);
 		for (const user of $range(1, loads)) server.join(user);
 		const tasks = server.platform.task as Writable<typeof server.platform.task>;
-		const { spawn } = tasks;
-		tasks.spawn = ((...args: Parameters<typeof spawn>) => {
+		const start = tasks.spawn;
+		tasks.spawn = ((...args: Parameters<typeof start>) => {
 			threads += 1;
-			return spawn(...args);
-		}) as typeof spawn;
+			return start(...args);
+		}) as typeof start;
 		world.faults.add(OUTAGE);
 		for (const index of $range(1, loads)) server.spawn(() => store.StartSessionAsync(`${index}`));
 		world.wait(90);
