@@ -144,5 +144,23 @@ export = () => {
 				});
 			});
 		}
+
+		it("a drop-in's view of a record with a conflict can be written back", () => {
+			simulate({}, (world) => {
+				const lobby = new Lobby(world);
+				const profile = lobby.start();
+				world.wait(SETTLE_SECONDS);
+				profile.Data.coins = 500;
+				world.wait(4);
+				const other = lobby.crash();
+				editOutside<typeof profile.Data>(world, "Players", "a", (data) => ({ ...data, coins: 9 }));
+				other.server.run(() => {
+					const view = other.store.GetAsync("a")!;
+					view.Data.coins += 1;
+					view.SetAsync();
+				});
+				same(other.start("a").Data.coins, 501, "coins");
+			});
+		});
 	});
 };
