@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { unescape } from "node:querystring";
 import { UsageError } from "./input.js";
 
 /** A parsed `--database` value. */
@@ -33,9 +34,9 @@ function mayBeUnencrypted({ hostname, searchParams }: URL): boolean {
 	return !LOCAL_HOST.test(host) && !(searchParams.get("sslmode") || searchParams.get("ssl") || PGSSLMODE);
 }
 
-/** Returns the path in the address of a SQLite file. */
+/** Returns the path in the address of a SQLite file. SQLite decodes a `file:` address, as any URL. */
 export function fileOf(address: string): string {
-	return address.replace(/^file:(\/\/(?=\/))?/, "");
+	return address.startsWith("file:") ? unescape(address.replace(/^file:(\/\/(?=\/))?/, "")) : address;
 }
 
 /** Parses a database address. Throws a `UsageError` for a suspicious one, without quoting it. */

@@ -56,6 +56,8 @@ try {
 	await main();
 } catch (error) {
 	const isUsage = error instanceof UsageError;
-	process.stderr.write(`baton-server: ${isUsage ? `${error.message}\n\n${USAGE}` : String(error)}\n`);
+	process.stderr.write(
+		`baton-server: ${isUsage ? `${error.message}\nbaton-server --help lists the options.` : String(error)}\n`,
+	);
 	process.exitCode = 1;
 }

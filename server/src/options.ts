@@ -83,6 +83,8 @@ export function readCommand(args: ReadonlyArray<string>, env: NodeJS.ProcessEnv)
 	}
 	if (values.help || values.version) return { kind: values.help ? "help" : "version" };
 	const { kind } = readAddress(values.database);
+	if (values.init && values.backup !== undefined)
+		throw new UsageError("--init and --backup cannot be combined. Remove one");
 	if (values.init) return { kind: "init", database: values.database };
 	if (values.backup !== undefined) {
 		if (kind !== "sqlite") throw new UsageError("--backup copies a SQLite file. For PostgreSQL, use pg_dump");

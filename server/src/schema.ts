@@ -30,7 +30,7 @@ export function keepOld(ended: string, removed: 0 | 1): string {
 }
 
 export const NO_DATABASE =
-	"it is missing or empty, so every player would start over. Only if this is a new game, run the same command once with --init";
+	"it is missing or empty, so every player would start over. If it is lost, restore a backup. Only if this is a new game, run the same command once with --init";
 
 export const VERSION_TABLE = [
 	"CREATE TABLE baton_schema (version INTEGER NOT NULL)",

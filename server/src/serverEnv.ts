@@ -19,10 +19,13 @@ const VARIABLES: ReadonlyArray<readonly [name: string, option: string, file?: st
  */
 export function serverEnv(args: ReadonlyArray<string>, given: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 	const env = { ...given };
-	const written = args.includes("--help") || args.includes("--version") ? {} : readEnvFile(".env");
-	for (const [name, option, file] of VARIABLES) {
+	const has = (option: string): boolean => args.some((arg) => arg.split("=")[0] === option);
+	const written = has("--help") || has("--version") ? {} : readEnvFile(".env");
+	// A backup uses no token, and must not stop because of one.
+	const used = VARIABLES.filter(([, , file]) => file === DATABASE_FILE || !has("--backup"));
+	for (const [name, option, file] of used) {
 		const value = written[name];
-		const isGiven = given[name] !== undefined || args.some((arg) => arg.split("=")[0] === option);
+		const isGiven = given[name] !== undefined || has(option);
 		if (value === undefined || value === "" || isGiven) continue;
 		if (file === undefined || !existsSync(file)) env[name] = value;
 		else if (file === TOKEN_FILE ? tokenIn(file) !== value.trim() : resolve(value) !== resolve(file)) {

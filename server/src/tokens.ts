@@ -53,7 +53,7 @@ export function readTokens(files: TokenFiles, env: NodeJS.ProcessEnv): Tokens {
 		token = given === undefined || file !== undefined ? tokenIn(file ?? TOKEN_FILE) : checked("BATON_TOKEN", given);
 	if (token === previousToken) {
 		throw new UsageError(
-			`the token is the same as the previous one. Give a new one, or to have one made, move ${TOKEN_FILE} away`,
+			`the token is the same as the previous one. Give a new one. To have one made, move ${TOKEN_FILE} away, and remove BATON_TOKEN from .env and the environment`,
 		);
 	}
 	if (readToken !== undefined && [token, previousToken].includes(readToken)) {

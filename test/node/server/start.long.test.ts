@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { pathToFileURL } from "node:url";
 import { readAddress } from "../../../server/src/address.ts";
 import { HOUR } from "../../../server/src/database.ts";
 import { readTokens } from "../../../server/src/tokens.ts";
@@ -60,6 +61,12 @@ for (const kind of databases) {
 	});
 }
 
+test("a database at a file: address with escapes opens again", async () => {
+	const folder = newFolder();
+	const env = { BATON_DATABASE: pathToFileURL(join(folder, "my game.db")).href };
+	for (let count = 0; count < 2; count++) assert.equal(await start(folder, env), "listens");
+});
+
 test("a first start that fails leaves no token behind", async () => {
 	const folder = newFolder();
 	assert.match(await start(folder, {}, "--database", "missing/baton.db"), /^exit 1.*cannot be used/);
@@ -73,6 +80,9 @@ test("a .env that contradicts the database or the token stops the start", async 
 		writeFileSync(join(folder, ".env"), line);
 		assert.match(await start(folder), /^exit 1.*\.env/, line);
 	}
+	writeFileSync(join(folder, ".env"), `BATON_TOKEN=${TOKEN}`);
+	assert.match(await start(folder, {}, "--backup", "copy.db"), /^exit 0/);
+	assert.match(await start(folder, {}, "--backup", "other.db", "--init"), /^exit 1.*cannot be combined/);
 	writeFileSync(join(folder, ".env"), `BATON_TOKEN=${readFileSync(join(folder, "baton.token"), "utf8")}`);
 	assert.equal(await start(folder), "listens");
 });
