@@ -29,7 +29,7 @@ import { openRequestsIn } from "./requests";
 import { waitingAfter, waitingIn } from "./stillWaiting";
 import { takeOver } from "./takeOver";
 import { Restoration, Restored, RestorePreview } from "./types";
-import { firstResult, keepCopy, Target } from "./undo";
+import { firstResult, refusalIfUndone, keepCopy, Target } from "./undo";
 import { isUnmoved } from "./unmoved";
 
 /** A record as a load would have found it at a moment. Yields. Errors: `not_found`, and those of `snapshotAt`. */
@@ -90,7 +90,9 @@ export function preview(
 		return err(erasedSince(desk.store.name, key));
 	const current = recordIn(found.value?.value);
 	const repeated = current?.Meta.RestoreIds?.includes(id) === true;
-	const problem = repeated ? undefined : misfit(desk, key, snapshot, found.value?.value);
+	const problem = repeated
+		? refusalIfUndone(desk, key, current, id)
+		: misfit(desk, key, snapshot, found.value?.value);
 	if (problem !== undefined) return err(problem);
 	const now = lookOf(desk, key, found.value);
 	const metaTags = metaTagsOf(withTagsOf(snapshot.record, current ?? snapshot.record));
@@ -144,6 +146,8 @@ export function restoreSnapshot(
 	const done = restore(context, { key, snapshot, id, evenIfErased, whenFree: (attempt) => resolver.run(attempt) });
 	if (done.success) {
 		const { record, replaced, isRepeated } = done.value;
+		const undone = refusalIfUndone(desk, key, record, id);
+		if (undone !== undefined) return err(undone);
 		const first = isRepeated ? firstResult(desk, key, id) : ok(undefined);
 		if (!first.success) return first;
 		const restoration = restorationOf(key, snapshot, replaced, isRepeated);

@@ -1,4 +1,4 @@
-import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot } from "../src/internal";
+import { BatonError, err, isUtf8, KEY_BYTES, ok, recordIn, Result, Snapshot, StoredRecord } from "../src/internal";
 import { DeskStore } from "./deskStore";
 import { Restored } from "./types";
 
@@ -77,6 +77,18 @@ export function keepCopy(
 	const write: UndoCopy = { Kind: KIND, Key: key, Id: id, Record: replaced, Result: result };
 	const change = { write, userIds: userId !== undefined ? [userId] : tags, metadata: {}, report: undefined };
 	return desk.store.update(copyKey(key, id), "caller", () => change);
+}
+
+/** Returns the error for a repeat of restore `id`, if that has been undone. The repeat would restore nothing. Pure. */
+export function refusalIfUndone(
+	{ store }: DeskStore,
+	key: string,
+	record: StoredRecord | undefined,
+	id: string,
+): BatonError | undefined {
+	if (record?.Meta.RestoreIds?.includes(UNDO + id) !== true) return undefined;
+	const message = `Baton: nothing was restored: the restore "${id}" of "${key}" has been undone. To restore again, give a new --id (the option id)`;
+	return new BatonError("invalid_data", message, { store: store.name, key });
 }
 
 /** Returns the target that undoes restore `wanted`, or else the last one. Yields. Errors: `not_found`, `roblox`. */

@@ -3,10 +3,10 @@ import { legacyHookDecode } from "@exodus/bytes/encoding-lite.js";
 
 /** The arguments, the environment or a file cannot be used. The message says why, for a person. */
 export class UsageError extends Error {
-	/** `replacements` correct the command line: each key is one of its arguments. */
+	/** `correction` names one of the command line's arguments, and what may have been meant by it. */
 	public constructor(
 		message: string,
-		public readonly replacements?: ReadonlyMap<string, string>,
+		public readonly correction?: { readonly wrong: string; readonly choices: ReadonlyArray<string> },
 	) {
 		super(message);
 	}

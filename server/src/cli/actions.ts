@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
-import { encodeArguments, hourOf, problemWithHour } from "../desk/arguments.js";
+import { encodeArguments, hourOf, problemWithHour, seconds } from "../desk/arguments.js";
 import type { Logged } from "../desk/audit.js";
+import type { Wanted } from "../desk/repeats.js";
 import { dated } from "../desk/dated.js";
 import {
 	type Desk,
@@ -18,7 +19,7 @@ import { UsageError } from "../input.js";
 import { changeWords } from "./changes.js";
 import type { Request } from "./request.js";
 import type { Lines, Report } from "./terminal.js";
-import { readJson, readTime, readValue, RELATIVE_TIME } from "./values.js";
+import { isFormattedNumber, readJson, readTime, readValue, RELATIVE_TIME } from "./values.js";
 import {
 	ago,
 	counted,
@@ -87,8 +88,10 @@ export interface Action {
 	run(target: Target, id: string | undefined, preview?: Preview): Promise<Done>;
 	/** Rebuilds an earlier run's report from its audit log entry. Undefined if that was a different write. */
 	recall(logged: Logged): Report | undefined;
-	/** Returns why the row fails, if it differs from what the earlier run did. */
-	changeSince?(logged: Logged, target: Target): string | undefined;
+	/** What the write asks for, to compare it with an earlier run's. */
+	wanted?(target: Target): Wanted;
+	/** True for a send without a value. */
+	readonly lacksValue?: boolean;
 }
 
 /** The number of rows that a send's preview reads. Reading all would double the run's time on Open Cloud. */
@@ -167,7 +170,7 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 	const [valueWords, valueOf] = valuesOf(request, words);
 	const columns = valueColumn === undefined ? fieldColumns : [valueColumn];
 	const hasValue = words.length > 0 || columns !== undefined;
-	if (/^\w+=/.test(message!) || (!hasValue && readJson(message!) !== undefined)) {
+	if (/^\w+=/.test(message!) || (!hasValue && (readJson(message!) !== undefined || isFormattedNumber(message!)))) {
 		throw new UsageError(
 			`"${message!}" looks like a value, and not like a message's name. Put the name of one of your game's messages first, as in: baton send 7 grant 500`,
 		);
@@ -210,13 +213,8 @@ export function sending(desk: Desk, request: Request, [message, ...words]: Lines
 			const sent = await desk.send(target.who, message!, value, id, { create, evenIfImported });
 			return { status: sent.repeated ? "repeated" : "done", ...reportOf(sent, id, value) };
 		},
-		changeSince: ({ args }, target) => {
-			if (args.message !== message)
-				return `got ${args.message!} under this id, so ${message!} is not sent. Give a new --id`;
-			const [sent, wanted] = [args.value, valueOf(target)].map((value) => JSON.stringify(value ?? null));
-			if (sent === wanted) return undefined;
-			return `was sent with ${sent!}, and now has ${wanted!}. That is not sent: put the difference into a new file`;
-		},
+		wanted: (target) => ({ message, value: valueOf(target) }),
+		lacksValue: !hasValue,
 		recall: ({ args, result }) =>
 			(args.to === "handler") === toHandler ? reportOf(dated(result as Sent), args.id, args.value) : undefined,
 	};
@@ -266,26 +264,33 @@ export function restoring(desk: Desk, { from, abandonTransaction, evenIfErased }
 	// A relative time would also mean another hour if the run is repeated.
 	const problem = problemWithHour(time);
 	if (from !== undefined && (problem !== undefined || RELATIVE_TIME.test(text!))) {
-		const corrected = new Map([[text!, hourOf(time).toISOString()]]);
+		const corrected = { wrong: text!, choices: [hourOf(time).toISOString()] };
 		throw new UsageError(problem ?? `with --from, write ${text!} as ${time.toISOString()}`, corrected);
 	}
 	const options = { abandonTransaction, evenIfErased };
+	const restorable = new Map<string, Promise<boolean>>();
+	/** A sender whose own row fails stays debited, so their gift must stay too. */
+	const isRestorable = (key: string, id: string | undefined): Promise<boolean> => {
+		const check = (): Promise<boolean> =>
+			desk.previewRestore(key, time, { ...options, id }).then(
+				() => true,
+				(error: DeskError) => (error.type === "roblox" ? Promise.reject(error) : false),
+			);
+		if (!restorable.has(key)) restorable.set(key, check());
+		return restorable.get(key)!;
+	};
 	return {
 		title: (whom) => `Puts ${whom} back to the last version up to ${time.toISOString()}`,
 		idNames: "this write",
 		isUndoable: true,
 		againNote: FORGOTTEN,
 		recall: recallRestore,
-		changeSince: ({ args }) => {
-			const before = new Date(Math.round(args.at! * 1000));
-			if (before.getTime() === time.getTime()) return undefined;
-			return `was restored to ${before.toISOString()} under this id, and stays so. For another time, give a new --id`;
-		},
+		wanted: () => ({ at: seconds(time) }),
 		preview: async ({ who, list }, id) => {
 			const alone = await desk.previewRestore(who, time, { ...options, id });
-			const senders = (alone.waiting ?? []).flatMap(({ from: key = "" }) =>
-				list?.has(key) === true ? [key] : [],
-			);
+			const senders = new Array<string>();
+			for (const key of new Set(alone.waiting?.map(({ from: sender = "" }) => sender)))
+				if (list?.has(key) === true && (await isRestorable(key, id))) senders.push(key);
 			if (senders.length === 0) return previewOf(alone);
 			const together = await desk.previewRestore(who, time, { ...options, id, senders });
 			const shown = previewOf(together);

@@ -6,6 +6,7 @@ import pLimit from "p-limit";
 import { AUDIT_FILE, AuditLog, type Logged, placeOf } from "../desk/audit.js";
 import { printable } from "../desk/escape.js";
 import { CALLS_AT_ONCE } from "../desk/protocol.js";
+import { checkSameAsLogged } from "../desk/repeats.js";
 import { DeskError, type EscrowEffects, type StillWaiting } from "../desk/types.js";
 import { UsageError } from "../input.js";
 import type { Action, Done, Preview, Target } from "./actions.js";
@@ -190,12 +191,7 @@ async function previewRow(action: Action, row: Row, id: string): Promise<void> {
 	const notes = [...preview.notes, ...effectNotes(effects), ...(again === undefined ? [] : [again])];
 	row.preview = { ...preview, lines: [text], notes };
 	if (!isRepeated || earlier === undefined) return;
-	// If the logged call was itself a repeat, its arguments may differ from those that were applied.
-	const change =
-		"repeated" in logged!.result && logged!.result.repeated === true
-			? undefined
-			: action.changeSince?.(logged!, row);
-	if (change !== undefined) throw new DeskError("invalid_data", `The player ${change}`);
+	if (action.wanted !== undefined) checkSameAsLogged(logged, action.wanted(row));
 	// Reuse the logged result unless the store may have what the log omits: escrow orders and waiting messages.
 	if (effectNotes(earlier.value!).length === 0 && preview.hasMessages !== true) row.result = earlier;
 }
@@ -218,7 +214,12 @@ export async function planBulk(action: Action, request: Request, from: string): 
 	if (out !== undefined && [from, access.auditLog || AUDIT_FILE].some((path) => resolve(path) === resolve(out))) {
 		throw new UsageError(`--out would overwrite ${out}. Choose another file`);
 	}
-	const { players, column } = readPlayers(from, request.column, action.columns, request.textColumns);
+	const { players, column, amounts } = readPlayers(from, request.column, action.columns, request.textColumns);
+	if (action.lacksValue === true && amounts !== undefined) {
+		throw new UsageError(
+			`the message has no value, but ${from} has the column "${amounts}". To send that, pass --value-column "${amounts}". Otherwise delete the column`,
+		);
+	}
 	const id = request.id ?? idOf(name, action);
 	const { key: pattern = DEFAULT_PATTERN } = access;
 	const list = new Set(

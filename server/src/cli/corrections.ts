@@ -22,9 +22,12 @@ function quoted(argument: string): string {
  * errors.
  */
 export function correctionsOf(refusal: Error, args: Lines): Lines {
-	const replacements = refusal instanceof UsageError ? refusal.replacements : undefined;
-	const command = ["npx baton", ...args.map((each) => quoted(replacements?.get(each) ?? each))].join(" ");
+	const commandOf = (words: Lines): string => `  npx baton ${words.map(quoted).join(" ")}`;
+	if (refusal instanceof UsageError && refusal.correction !== undefined) {
+		const { wrong, choices } = refusal.correction;
+		return choices.map((choice) => commandOf(args.map((each) => (each === wrong ? choice : each))));
+	}
 	const options = OPTIONS.filter((option) => refusal.message.includes(`add ${option}`));
-	if (options.length > 0) return options.map((option) => `  ${command} ${option}`);
-	return replacements === undefined ? [] : [`  ${command}`];
+	const withoutRecipient = args.filter((each, at) => !/^--to(=|$)/.test(each) && args[at - 1] !== "--to");
+	return options.map((option) => `${commandOf(option.startsWith("--to") ? withoutRecipient : args)} ${option}`);
 }

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { readText, UsageError } from "../input.js";
 import { checkSize, eachLine, type Line, openQuote, swallowsRows } from "./csv.js";
-import { BEGINS_WITH_ID, isOfKeys, layoutOf, nameOf, NUMERIC, USER_ID } from "./layout.js";
+import { BEGINS_WITH_ID, isOfAmounts, isOfKeys, layoutOf, nameOf, NUMERIC, USER_ID } from "./layout.js";
 import { Table } from "./table.js";
 import { shortened } from "./terminal.js";
 import { ValueColumn } from "./valueColumn.js";
@@ -26,6 +26,8 @@ export interface PlayerList {
 	readonly players: ReadonlyArray<Player>;
 	/** The heading of the column that was read. */
 	readonly column?: string;
+	/** Another heading that suggests amounts, such as "coins". */
+	readonly amounts?: string;
 }
 
 /** Returns the player in a row's cell `index`. Throws if the cell names none. */
@@ -102,7 +104,7 @@ function playersIn(
 	if (problems.length > 0) throw new Error(problems.join("; "));
 	if (players.length === 0) throw new Error("it names no player; add one row for each user id");
 	for (const whole of [table, ...(valueColumns ?? [])]) whole.finish();
-	return { players, column };
+	return { players, column, amounts: heading?.cells.find((each, at) => at !== index && isOfAmounts(each)) };
 }
 
 /**

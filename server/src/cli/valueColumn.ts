@@ -2,7 +2,7 @@ import { encodeArguments } from "../desk/arguments.js";
 import type { Line } from "./csv.js";
 import { isOfAmounts, nameOf } from "./layout.js";
 import { shortened } from "./terminal.js";
-import { readJson } from "./values.js";
+import { isFormattedNumber, readJson } from "./values.js";
 
 /** The largest message, in bytes. */
 const MAX_BYTES = 4096;
@@ -10,8 +10,6 @@ const MAX_BYTES = 4096;
 const PLAIN_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?$/;
 /** Matches a number such as 1.500, which means 1500 or 1.5 depending on the locale. */
 const TWO_READINGS = /^-?[1-9]\d{0,2}\.\d{3}$/;
-/** Matches a number as a spreadsheet formats it: with separators, an exponent, a currency or brackets. */
-const FORMATTED_NUMBER = /^(R\$|[-+−'=(\p{Sc}\s])*[.,]?\p{Nd}[\p{Nd}.,'’\s]*(e[-+]?\d+|[km])?[-)%\p{Sc}\s]*$/iu;
 const SPREADSHEET_ERROR = /^#[A-Z/0]+[!?]?$|^=|^(n\/a|nan|null|-?inf(inity)?)$/i;
 /** Matches the first number, with the text before and after it. */
 const AROUND_NUMBER = /^(\P{Nd}*)\p{Nd}[\p{Nd}.,'’\s]*(.*)$/su;
@@ -44,7 +42,7 @@ function valueOf(cell: string): unknown {
 			`has ${cell}, but a number above ${Number.MAX_SAFE_INTEGER} (16 digits) may be rounded. To send its digits as a string, use --as-text`,
 		);
 	}
-	if (FORMATTED_NUMBER.test(cell))
+	if (isFormattedNumber(cell))
 		throw new Error(
 			`has "${cell}", which can be misread. Write a number without separators or currency symbols, such as 1500 or 1.5, or send strings with --as-text`,
 		);

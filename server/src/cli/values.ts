@@ -31,21 +31,48 @@ export function readJson(text: string): unknown {
 	}
 }
 
+/** Matches a number as people format it: with separators, an exponent, a currency or brackets. */
+const FORMATTED_NUMBER = /^(R\$|[-+−'=(\p{Sc}\s])*[.,]?\p{Nd}[\p{Nd}.,'’\s]*(e[-+]?\d+|[km])?[-)%\p{Sc}\s]*$/iu;
+
+export function isFormattedNumber(text: string): boolean {
+	return FORMATTED_NUMBER.test(text);
+}
+
+/** Returns the value of a field. Throws for text that was probably meant as a number, or as several fields. */
+function fieldValue(name: string, text: string): unknown {
+	const value = readJson(text);
+	// A code such as 007 stays a string.
+	if (value !== undefined || /^\d+$/.test(text)) return value ?? text;
+	if (text !== "" && !isFormattedNumber(text) && !/,\w+=/.test(text)) return text;
+	throw new UsageError(
+		`${name}=${text} would send the string "${text}". Write a plain number, and only spaces between fields. If you mean a string, put it in JSON's double quotes`,
+	);
+}
+
 /**
  * Matches a number with separators, such as 1,500 or 1.500, alone or as a field. It would be sent as a string, or as
  * 1.5.
  */
 const SEPARATED = /^(\w+=)?(-?(?:\d+(?:,\d+)+(?:\.\d+)?|[1-9]\d{0,2}(?:\.\d{3})+))$/;
 
+/** Returns what a number with separators may mean, each in a form that cannot be misread. */
+function readingsOf(text: string): Array<string> {
+	const readings = new Array<string>();
+	if (/^-?\d{1,3}([.,]\d{3})+(\.\d\d?)?$/.test(text)) readings.push(text.replace(/[.,](?=\d{3})/g, ""));
+	// A fourth decimal shows that 1.125 is not 1125.
+	const decimal = String(Number(text.replace(",", "."))).replace(/\.\d{3}$/, "$&0");
+	if (decimal !== "NaN") readings.push(decimal);
+	if (text.includes(",") && readJson(`[${text}]`) !== undefined) readings.push(`[${text}]`);
+	return readings;
+}
+
 /** Throws if a word has a number that can be misread. */
-function checkNumbers(words: ReadonlyArray<string>): void {
-	const unclear = words.filter((word) => SEPARATED.test(word));
-	if (unclear.length === 0) return;
-	// Only groups of three digits suggest thousands.
-	const plain = (word: string): string => word.replace(/[.,](?=\d{3}(?!\d))/g, "").replace(",", ".");
+function checkNumber(word: string): void {
+	const [, field = "", text] = SEPARATED.exec(word) ?? [];
+	if (text === undefined) return;
 	throw new UsageError(
-		`${unclear[0]!} can be misread. Write a number without separators, such as 1500 or 1.5, or a string in JSON's double quotes`,
-		new Map(unclear.map((word) => [word, plain(word)])),
+		`${word} can be misread. Write a number without separators, a list in brackets, or a string in JSON's double quotes. Choose what you meant`,
+		{ wrong: word, choices: readingsOf(text).map((reading) => field + reading) },
 	);
 }
 
@@ -53,12 +80,12 @@ function checkNumbers(words: ReadonlyArray<string>): void {
  * Parses the value of a message: one word of JSON, or fields such as `coins=500`, which need no quotes in any shell.
  */
 export function readValue(words: ReadonlyArray<string>): unknown {
-	checkNumbers(words);
+	words.forEach(checkNumber);
 	const value = words.length === 1 ? readJson(words[0]!) : undefined;
 	if (words.length === 0 || value !== undefined) return value;
 	const fields = words.map((word): [string, unknown] => {
 		const [, name, text] = /^(\w+)=(.*)$/s.exec(word) ?? [];
-		if (text !== undefined) return [name!, readJson(text) ?? text];
+		if (text !== undefined) return [name!, fieldValue(name!, text)];
 		throw new UsageError(
 			`the value must be JSON such as 500, or fields such as coins=500 item=sword, not ${words.join(" ")}. Your shell may have removed the quotes from JSON`,
 		);

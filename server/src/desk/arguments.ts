@@ -37,6 +37,17 @@ export function checkRecipient(name: string, to: string | undefined): Recipient 
 	);
 }
 
+/** Throws unless each of a call's `options` is absent, or has the type that `types` gives for its name. */
+export function checkOptions<T extends object>(options: T, types: Record<keyof T, string>): void {
+	for (const [name, value] of Object.entries(options)) {
+		if (!Object.hasOwn(types, name))
+			throw new DeskError("misuse", `there is no option ${name}. Use ${Object.keys(types).join(", ")}`);
+		const type = types[name as keyof T];
+		if (value !== undefined && (typeof value !== type || value === null))
+			throw new DeskError("misuse", `the option ${name} must be a ${type}, not ${JSON.stringify(value)}`);
+	}
+}
+
 /** Converts a string of digits to a user id, since forms and command lines supply strings. */
 export function idOrKey(who: number | string): number | string {
 	const id = typeof who === "string" && /^-?\d+$/.test(who.trim()) ? Number(who) : who;

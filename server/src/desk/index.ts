@@ -3,6 +3,7 @@ import pLimit from "p-limit";
 import {
 	checkAddress,
 	checkDays,
+	checkOptions,
 	checkRate,
 	checkRecipient,
 	checkSecret,
@@ -12,6 +13,7 @@ import {
 	seconds,
 } from "./arguments.js";
 import { AuditLog } from "./audit.js";
+import { checkSameAsLogged } from "./repeats.js";
 import { dated, dateOf } from "./dated.js";
 import {
 	type ArgumentsOf,
@@ -61,8 +63,16 @@ function checkUserId(userId: number): void {
 function restoreArguments(
 	who: number | string,
 	time: Date,
-	{ id, abandonTransaction, senders, evenIfErased }: RestoreOptions,
+	options: RestoreOptions,
 ): ArgumentsOf<"preview"> & { at: number } {
+	checkOptions(options, {
+		id: "string",
+		versionAt: "object",
+		abandonTransaction: "string",
+		senders: "object",
+		evenIfErased: "boolean",
+	});
+	const { id, abandonTransaction, senders, evenIfErased } = options;
 	const at = seconds(time);
 	const problem = senders && problemWithHour(time);
 	if (problem !== undefined) throw new DeskError("misuse", `nothing was restored: ${problem}`);
@@ -161,7 +171,8 @@ export class Desk {
 	 * Sends a message that the game has defined by `driver.message`. If the player is in the game, it takes effect within
 	 * seconds, otherwise at the next join. With an `id` you can send it again if you do not know whether it has arrived: the
 	 * player gets it once. With `sendTo: "handler"` it arrives as `{ type: message, value }`, or as `type` and the value's fields.
-	 * Fails for a key without a record unless `create` is set, and for a shared record unless the desk has `sendTo`.
+	 * Fails if the audit log has another message or value under that id, for a key without a record unless `create` is
+	 * set, and for a shared record unless the desk has `sendTo`.
 	 */
 	public async send(
 		who: number | string,
@@ -171,10 +182,11 @@ export class Desk {
 		options: SendOptions = {},
 	): Promise<Outcome<Sent>> {
 		const { sendTo: to } = this;
-		const { create, evenIfImported } = options;
-		return dated(
-			await this.write("send", { who, message, value, id, create, to, evenIfImported }),
-		) as Outcome<Sent>;
+		checkOptions(options, { create: "boolean", evenIfImported: "boolean" });
+		const sent = await this.write("send", { who, message, value, id, to, ...options });
+		if (sent.repeated)
+			checkSameAsLogged((await this.audit.done("send", id!)).get(idOrKey(who)), { message, value });
+		return dated(sent) as Outcome<Sent>;
 	}
 
 	/** Rolls the data back to `time`. An online player is kicked, and can rejoin at once. */
@@ -182,6 +194,9 @@ export class Desk {
 		const { id = randomUUID(), versionAt } = options;
 		const args = { ...restoreArguments(who, time, options), id, versionAt: versionAt && seconds(versionAt) };
 		const restored = await this.write("restore", args);
+		// A time such as "two hours ago" differs at each try, which does not matter while it finds the same version.
+		if (restored.repeated && restored.first?.versionAt !== restored.versionAt)
+			checkSameAsLogged((await this.audit.done("restore", id)).get(idOrKey(who)), args);
 		return dated(restored) as Outcome<Restored>;
 	}
 
@@ -216,7 +231,9 @@ export class Desk {
 	}
 
 	/** Removes a user's record and save slots, and the copies that Baton keeps of them. A user who is in the game is kicked. */
-	public async erase(userId: number, { purge, id }: EraseOptions = {}): Promise<Outcome<Erased>> {
+	public async erase(userId: number, options: EraseOptions = {}): Promise<Outcome<Erased>> {
+		checkOptions(options, { purge: "boolean", id: "string" });
+		const { purge, id } = options;
 		checkUserId(userId);
 		if (this.isRecordServer && purge === undefined) throw new DeskError("misuse", PURGE_OR_KEEP);
 		const erased = await this.enqueue({ who: userId, purge, id }, async (thread, text) => {

@@ -84,10 +84,8 @@ export = () => {
 					same(office.ask((desk) => desk.undo(USER)).unwrap().repeated, isAgain, "repeated");
 					same(post.coins(), 1000, "undone");
 				}
-				must(
-					office.ask((desk) => desk.restore(USER, at, { id: "r" })).unwrap().repeated,
-					"the id counts twice",
-				);
+				const again = failureOf(office.ask((desk) => desk.restore(USER, at, { id: "r" })));
+				expectText(again.message, "has been undone", "give a new --id");
 				same(post.join().profile.data.coins, 1000, "what the player has");
 			});
 		});

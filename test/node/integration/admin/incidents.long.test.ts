@@ -50,7 +50,10 @@ test("the admin CLI cleans up after an exploit, with a list from a spreadsheet",
 		await holds(/"coins":10,/);
 		await bulk("undo", "--id", id);
 		// From another computer, which lacks the log.
-		assert.equal((await bulk("restore", time, "--audit-log", "other.jsonl")).counts.repeated, 60);
+		assert.deepEqual((await bulk("restore", time, "--audit-log", "other.jsonl")).counts, {
+			failed: 61,
+			duplicate: 1,
+		});
 		await holds(/"coins":999999,/);
 
 		const fine = ["send", "grant", "-500", "--id", "fine"];

@@ -41,7 +41,8 @@ test("a payment that would reach nobody is refused, with the corrected command",
 		assert.deepEqual(await refused(scene, list, /give the id that it printed/), [`${list} --id <name>`]);
 		for (const month of ["december", "january", "january"]) await run(scene, `${list} --id ${month}`);
 		assert.equal(countIn(await scene.read("Player_7"), '"Value":500'), 2);
-		await refused(scene, "send --from list.csv grant 900 --yes --id january", /was sent with 500, and now has 900/);
+		await refused(scene, "send --from list.csv grant 900 --yes --id january", /got 500 .* 900 is not sent/);
+		await refused(scene, "send 7 grant 900 --yes --id january", /got 500 .* 900 is not sent/);
 
 		const [create] = await refused(scene, "send 77 grant 500 --yes", /Player_77/);
 		assert.equal(create, "send 77 grant 500 --yes --create");
@@ -52,16 +53,24 @@ test("a payment that would reach nobody is refused, with the corrected command",
 			/--create$/,
 		);
 
-		for (const [typed, plain] of [
-			["coins=1,500", "coins=1500"],
-			["1.500", "1500"],
-			["coins=1,5", "coins=1.5"],
+		for (const [typed, ...readings] of [
+			["coins=1,500", "coins=1500", "coins=1.5", "'coins=[1,500]'"],
+			["1.500", "1500", "1.5"],
+			["boost=1.125", "boost=1125", "boost=1.1250"],
+			["ids=1,2,3", "'ids=[1,2,3]'"],
+			["1,000,000", "1000000"],
 		]) {
 			const corrected = await refused(scene, `send 7 grant ${typed!} --yes`, /can be misread/);
-			assert.deepEqual(corrected, [`send 7 grant ${plain!} --yes`]);
+			assert.deepEqual(
+				corrected,
+				readings.map((reading) => `send 7 grant ${reading} --yes`),
+			);
 		}
+		for (const fields of ["coins=500, gems=5", "coins=500,gems=5", "coins=$5", "coins=5k", "coins="])
+			await refused(scene, `send 7 grant ${fields} --yes`, /would send the string/);
+		await refused(scene, "send 7 1,500 --yes", /looks like a value/);
 		await refused(scene, "send 7 grant coins=1 coins=2 --yes", /coins is given twice/);
-		await run(scene, "send 7 grant code=007 price=1.5 --yes");
+		await run(scene, "send 7 grant code=007 price=1.5 boost=1.1250 --yes");
 		assert.match(await scene.read("Player_7"), /"code":"007"/);
 
 		const Meta = { Turn: 1, Migrations: ["CKShareWith"], KeepsOut: "CKShareWith" };
@@ -70,6 +79,9 @@ test("a payment that would reach nobody is refused, with the corrected command",
 		await withDesk(scene, async (desk) => {
 			await assert.rejects(desk.send(2, "grant", 500), { type: "invalid_record", message: /sendTo/ });
 			await assert.rejects(desk.send(79, "grant", 500), { type: "not_found" });
+			await assert.rejects(desk.send(7, "grant", 5, "a", { to: "handler" } as object), /no option to/);
+			for (let count = 0; count < 2; count++) await desk.send(7, "grant", { a: 1, b: 2 }, "ticket");
+			await assert.rejects(desk.send(7, "grant", { a: 1 }, "ticket"), /is not sent/);
 		});
 		const choices = await refused(scene, "send 2 grant 500 --yes", /shared with ProfileStore/);
 		assert.deepEqual(choices, ["send 2 grant 500 --yes --to handler", "send 2 grant 500 --yes --to driver"]);
@@ -82,6 +94,8 @@ test("erased data stays erased, and new data survives a repeated list", () =>
 		const choices = await refused(scene, `erase ${ann!} --yes`, /keeps old versions/);
 		assert.deepEqual(choices, [`erase ${ann!} --yes --purge`, `erase ${ann!} --yes --keep-versions`]);
 		await withDesk(scene, (desk) => assert.rejects(desk.erase(ann!), { type: "misuse", message: /purge/ }));
+		for (const purge of ["false", null] as never[])
+			await withDesk(scene, (desk) => assert.rejects(desk.erase(ann!, { purge }), /must be a boolean/));
 		await run(scene, choices[1]!);
 
 		const [anyway] = await refused(scene, `restore ${ann!} 1h --yes`, /has been erased since/);
@@ -126,5 +140,17 @@ test("a restored list keeps its total", () =>
 		assert.match(await run(scene, `${corrected!} --id exploit`), /1 lose waiting gifts/);
 		assert.deepEqual(await senders(), ["Player_5"]);
 		await run(scene, "undo --from list.csv --id exploit --yes");
+		assert.deepEqual(await senders(), [`Player_${cheater!}`, "Player_5"]);
+		await refused(scene, `${corrected!} --id exploit`, /has been undone/);
+		for (let count = 0; count < 2; count++) await run(scene, `restore ${cheater!} 2h --yes --id ticket`);
+		await refused(scene, `restore ${cheater!} 0m --yes --id ticket`, /was restored to .* under this id/);
+
+		// This sender has no version of that time, and so stays debited.
+		await scene.player(5, '{"coins":0}');
+		scene.save("list.csv", `5\n${friend!}\n`);
+		assert.match(
+			(await scene.baton(...corrected!.split(" "), "--id", "other")).output,
+			/1 done; 1 failed|1 failed; 1 done/,
+		);
 		assert.deepEqual(await senders(), [`Player_${cheater!}`, "Player_5"]);
 	}));

@@ -34,9 +34,9 @@ test("a list can run again, with the audit log and without it", () =>
 		assert.match(await run(...grant), /1002,"repeated".*The value is 2/);
 		scene.save("changed.csv", "user id,coins\n1002,20");
 		const changed = await scene.baton(...grant, "--from", "changed.csv", "--yes");
-		assert.match(changed.output, /was sent with 2, and now has 20/);
+		assert.match(changed.output, /got 2 under this id, so 20 is not sent/);
 		const bare = await scene.baton("send", "grant", "--from", "changed.csv", "--id", "bare");
-		assert.match(bare.output, /1 without a value/);
+		assert.match(bare.output, /has the column "coins".*--value-column/);
 		await run("send", "give", "item=sword", "--field-column", "coins", "--id", "swords");
 		const desk = await scene.desk();
 		const { waiting } = await desk.look(1003);
@@ -56,7 +56,10 @@ test("a list can run again, with the audit log and without it", () =>
 		};
 		await outcome("outage", "send", "grant", "500");
 		assert.match(await outcome("outage", "send", "grant", "500"), /^0 /);
-		assert.match(await outcome("outage", "send", "grant", "900"), /^1 [^]*was sent with 500, and now has 900/);
+		assert.match(
+			await outcome("outage", "send", "grant", "900"),
+			/^1 [^]*got 500 under this id, so 900 is not sent/,
+		);
 		assert.match(
 			await outcome("outage", "send", "gems", "500"),
 			/^1 [^]*got grant under this id, so gems is not sent/,
