@@ -11,7 +11,6 @@ import { keyOf } from "./api";
 interface LogWrite {
 	/** The number of the generation that it holds. */
 	readonly rank: number;
-	readonly at: number;
 	readonly tails: StoredTails["T"];
 }
 
@@ -20,8 +19,6 @@ export interface Logged {
 	/** Each tag that the logged changes add, with the time at which it was first logged. */
 	readonly tags: ReadonlyMap<string, number>;
 	readonly place: Place;
-	/** When the server last wrote that log. */
-	readonly writtenAt: number;
 }
 
 /** Adds the tags that a patch names to `tags`. No other field of the data has a digit in its name. */
@@ -75,7 +72,7 @@ export class Logs {
 		if (!namesToken(tail, lock!.Token)) return undefined;
 		const timed = (tag: string) => [tag, this.firstLoggedAt.get(`${lock!.JobId} ${key} ${tag}`)!] as const;
 		const tags = new Map([...addTags(tail!.P, new Set())].map(timed));
-		return { tags, place: isPrimary ? "primary" : "spill", writtenAt: write.at };
+		return { tags, place: isPrimary ? "primary" : "spill" };
 	}
 
 	private written(jobId: string, place: Place, { G, A, T }: StoredTails): void {
@@ -83,7 +80,7 @@ export class Logs {
 		const owner = world.servers.find((server) => server.jobId === jobId);
 		if (landingNow(world, jobId, owner?.name) === undefined) return;
 		const at = world.now();
-		this.writes.set(jobId, { ...this.writes.get(jobId), [place]: { rank: A ?? G, at, tails: T } });
+		this.writes.set(jobId, { ...this.writes.get(jobId), [place]: { rank: A ?? G, tails: T } });
 		for (const [, ofDriver] of T)
 			for (const [key, { P }] of ofDriver)
 				for (const tag of addTags(P, new Set())) {

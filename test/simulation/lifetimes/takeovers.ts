@@ -1,6 +1,7 @@
 import { TraceFilter } from "../../../kit/cloud/trace";
 import { DAY_SECONDS } from "../../../src/util/timing";
 import { Findings } from "../common/sideGame";
+import { TAILS } from "../common/tailLog";
 import { hasFailed } from "../judge/incidents";
 import { STEAL_SECONDS } from "../judge/kept";
 import { keyOf } from "./api";
@@ -66,8 +67,7 @@ export class Takeovers {
 				continue;
 			}
 			const why =
-				this.whyUnread(write, logged, holder.name, forcedAt) ??
-				(loggedAt >= forcedAt ? EXEMPTIONS.lateEdit : undefined);
+				this.whyUnread(write, logged, forcedAt) ?? (loggedAt >= forcedAt ? EXEMPTIONS.lateEdit : undefined);
 			if (why !== undefined) this.verdicts.exempt(tag, why);
 			else
 				this.verdicts.broken(
@@ -79,18 +79,12 @@ export class Takeovers {
 	}
 
 	/** Returns why the writer could not have read the log. */
-	private whyUnread(
-		{ user, before, writer, by }: Write,
-		{ place, writtenAt }: Logged,
-		holder: string,
-		forcedAt: number,
-	): Exemption | undefined {
+	private whyUnread({ user, before, writer, by }: Write, { place }: Logged, forcedAt: number): Exemption | undefined {
 		const { world } = this.findings;
 		const now = world.now();
 		if (by === undefined || by.kind === "original" || (by.kind === "driver" && by.options.handoff === false))
 			return EXEMPTIONS.unreadLog;
-		const logSeconds = LOG_SECONDS[this.deployments.get(holder)!.isLastRelease ? "lastRelease" : "current"];
-		if (place === "primary" && now - writtenAt >= logSeconds) return EXEMPTIONS.expiredLog;
+		if (place === "primary" && this.hasExpired(before.lock!.JobId)) return EXEMPTIONS.expiredLog;
 		if (this.erasing.has(user)) return EXEMPTIONS.erasedLog;
 		if (by.kind !== "dropIn") return undefined;
 		// A driver waits for a log that it cannot read, but a drop-in goes on without it after the timeout of rule S27.
@@ -106,5 +100,13 @@ export class Takeovers {
 		if (by.steals !== true || !by.isLastRelease) return undefined;
 		const failedReads = failuresOf({ key: keyOf(user), op: "GetAsync", since: forcedAt });
 		return failedReads >= STEAL_READS ? EXEMPTIONS.failedLog : undefined;
+	}
+
+	/** Each write of a primary log sets its expiry anew, also that of a server which recovers a part of it. */
+	private hasExpired(jobId: string): boolean {
+		const { world } = this.findings;
+		const writes = world.trace.select({ service: "MemoryStore", store: TAILS, key: jobId, wrote: true });
+		const { server, at } = writes[writes.size() - 1];
+		return world.now() - at >= LOG_SECONDS[this.deployments.get(server)?.isLastRelease ? "lastRelease" : "current"];
 	}
 }
