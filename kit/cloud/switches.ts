@@ -10,7 +10,7 @@ export interface Switches {
 	readonly frames: boolean;
 	/**
 	 * All timers of a frame run before the threads that they defer, an infinite timer fires in the next frame, and
-	 * `task` rejects a thread that it has already scheduled. Default: false, so that seeds keep their games. [engine]
+	 * `task` rejects a thread that it has already scheduled. [engine]
 	 */
 	readonly engineRules: boolean;
 	/** `Workspace.SignalBehavior`: handlers run at the end of the resumption cycle, as in new places. [docs: deferred] */
@@ -116,7 +116,7 @@ export interface Switches {
 /** The defaults: what was measured or is documented or, where neither is, what makes more work for a library. */
 export const defaultSwitches: Switches = {
 	frames: true,
-	engineRules: false,
+	engineRules: true,
 	deferredSignals: true,
 	handlerOrder: "newestFirst",
 	deferDepth: 80,

@@ -150,9 +150,6 @@ export function runSpecs(
 		.GetDescendants()
 		.filter((each): each is ModuleScript => each.IsA("ModuleScript") && each.Name.match("%.spec$").size() > 0);
 	found.sort((a, b) => a.GetFullName() < b.GetFullName());
-	// An `init.spec` sets up the specs of its folder when it loads.
-	// eslint-disable-next-line @typescript-eslint/no-require-imports -- a module that is found at run time
-	for (const module of found) if (module.Name === "init.spec") require(module);
 	const modules = found
 		.filter((module) => isSelected(module, words))
 		.filter((_, index) => index % parts === part - 1);

@@ -29,7 +29,7 @@ const CASE_SECONDS = 90;
  * of the random search. The same order makes the same calls.
  */
 export function playOrder(small: SmallCase, order: Order): OrderReport {
-	const world = new World({ seed: 1, profile: "fast", switches: { engineRules: true } });
+	const world = new World({ seed: 1, profile: "fast" });
 	const oracle = new Oracle(world);
 	const random = new EvenRandom(1);
 	const lobbies = new Array<Lobby>();

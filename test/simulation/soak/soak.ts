@@ -54,7 +54,6 @@ export class Soak {
 			seed: plan.seed,
 			profile: "near",
 			maxSeconds: 2 * (plan.rounds + 1) * (plan.busySeconds + DRAIN_SECONDS + QUIET_SECONDS),
-			switches: { engineRules: true },
 		});
 		this.world.services.web.serve(RECORDS_URL, this.records.handle);
 	}

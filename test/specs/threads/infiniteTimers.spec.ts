@@ -7,10 +7,7 @@ import { Lobby } from "../dropIn/lobby";
 
 /** Plays `body` with the `task` library that Baton has on Roblox. */
 function play(body: (lobby: Lobby, world: World) => void): void {
-	simulate(
-		{ switches: { engineRules: true }, connect: ({ task: tasks }) => ({ task: ownedTasks(tasks) }) },
-		(world) => body(new Lobby(world), world),
-	);
+	simulate({ connect: ({ task: tasks }) => ({ task: ownedTasks(tasks) }) }, (world) => body(new Lobby(world), world));
 }
 
 const DURATIONS: ReadonlyArray<ProfileConstant> = [

@@ -56,8 +56,6 @@ local bench = load("bench")
 
 emit({ type = "benchTable", rows = bench.rows, libraries = bench.columnsOf(hostArgument("part")) })
 if hostArgument("part") == "cpu" or hostArgument("part") == "busy" or hostArgument("part") == "growth" then
-	-- The order of timers decides how much work the sessions of one frame share.
-	load("kit", "cloud", "switches").defaultSwitches.engineRules = true
 	warmMemory()
 end
 local options = {
