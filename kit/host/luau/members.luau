@@ -27,7 +27,8 @@ local FILES = {
 	teleports = { "TeleportOptions", "TeleportService" },
 	pathfinding = { "Path", "PathfindingService" },
 	animation = { "AnimationTrack", "Animator", "Sound", "Tween", "TweenService" },
-	services = { "BadgeService", "CollectionService", "Debris", "Lighting", "MarketplaceService", "PhysicsService" },
+	badges = { "BadgeService" },
+	services = { "CollectionService", "Debris", "Lighting", "MarketplaceService", "PhysicsService" },
 }
 local fileOf: { [string]: string } = {}
 for file, classNames in FILES do

@@ -73,6 +73,8 @@ return function(options: any): any
 		arrivals = {},
 		-- The ids of the gamepasses that each user has bought. The servers of a cloud share one table.
 		gamePasses = {},
+		-- When each user was awarded each badge, in Unix seconds. It is shared like `gamePasses`.
+		badges = {},
 		-- The scripts that run when the server starts.
 		scripts = {},
 	}

@@ -14,10 +14,6 @@ local function no(): boolean
 	return false
 end
 
-local function yes(): boolean
-	return true
-end
-
 local function none(): { any }
 	return {}
 end
@@ -129,7 +125,6 @@ function PhysicsService.CollisionGroupsAreCollidable(state: State, a: string, b:
 end
 
 return {
-	BadgeService = { UserHasBadge = no, UserHasBadgeAsync = no, CheckUserBadgesAsync = none, AwardBadge = yes, AwardBadgeAsync = yes },
 	CollectionService = CollectionService,
 	Debris = Debris,
 	Lighting = Lighting,

@@ -35,6 +35,10 @@ local METHODS = {
 	["BadgeService.CheckUserBadgesAsync"] = function(s, as)
 		return #s.game.BadgeService:CheckUserBadgesAsync(as(7), { 1 }) == 0
 	end,
+	["BadgeService.GetUserBadgesAsync"] = function(s, as)
+		s.game.BadgeService:AwardBadge(7, 1)
+		return s.game.BadgeService:GetUserBadgesAsync(as(7), { 1 })[1].BadgeId == 1
+	end,
 	["BadgeService.UserHasBadge"] = function(s, as)
 		return s.game.BadgeService:UserHasBadge(as(7), 1) == false
 	end,
