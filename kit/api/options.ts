@@ -1,8 +1,7 @@
-import { Fault } from "../cloud/faults";
 import { Switches } from "../cloud/switches";
 import { Supplied } from "./host";
 
-/** The options of a `Cloud`. An unknown option is ignored with a notice that does not fail the run. */
+/** The options of a `Cloud`. An unknown option or value throws. */
 export interface CloudOptions {
 	/** The seed for all randomness, so that a run can be repeated. Default: 1. */
 	readonly seed?: number;
@@ -27,34 +26,6 @@ export const CLOUD_OPTIONS: Record<keyof CloudOptions, true> = {
 	switches: true,
 	slowCalls: true,
 };
-
-/** @internal */
-export const FAULT_FIELDS: Record<keyof Fault, true> = {
-	service: true,
-	op: true,
-	store: true,
-	exceptStore: true,
-	key: true,
-	keyPrefix: true,
-	server: true,
-	durableOnly: true,
-	nth: true,
-	count: true,
-	effect: true,
-	seconds: true,
-	afterWrites: true,
-	times: true,
-	message: true,
-	lands: true,
-	stage: true,
-	from: true,
-	until: true,
-	chance: true,
-	decides: true,
-};
-
-/** @internal */
-export const FAULT_NUMBERS = ["nth", "count", "seconds", "times", "from", "until", "chance"] as const;
 
 /** The options of `cloud.startServer`. */
 export interface GameServerOptions {

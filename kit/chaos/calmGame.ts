@@ -1,10 +1,18 @@
+import { nearest } from "../api/checks";
 import { BootedGame } from "../api/host";
 import { addColonHints } from "../cloud/colonHints";
 import { World } from "../cloud/world";
 import { Calm, DataSource, Purchase, StoredData } from "./chaos";
 import { isInternal } from "./internalNames";
-import { dataIn, show, textOf } from "./stored";
+import { dataIn, isRecord, show, textOf } from "./stored";
 import { Users } from "./users";
+
+/** A DataStore that a rule has read. */
+export interface StoreRead {
+	readonly name: string;
+	/** Why the rule had nothing to check. Undefined if a server has opened the store. */
+	readonly absence?: string;
+}
 
 /** Implements `Calm`, the settled game that rules receive. */
 export class CalmGame implements Calm {
@@ -14,18 +22,31 @@ export class CalmGame implements Calm {
 		public readonly userIds: ReadonlyArray<number>,
 		public readonly purchases: ReadonlyArray<Purchase>,
 		private readonly gamePasses: BootedGame["gamePasses"],
+		private readonly storesRead: Map<string, StoreRead>,
 	) {}
 
 	public all<T>(source: DataSource<T>): ReadonlyArray<StoredData<T>>;
 	public all(store: string): ReadonlyArray<StoredData<unknown>>;
 	public all(source: DataSource<unknown> | string): ReadonlyArray<StoredData<unknown>> {
-		const name = typeIs(source, "string") ? source : source.name;
-		const store = this.world.store(name);
+		const name = nameOf(source);
 		const found = new Array<StoredData<unknown>>();
-		for (const key of store.keys()) {
-			if (isInternal(name, key)) continue;
-			const data = typeIs(source, "string") ? dataIn(store.get(key)) : peekAt(source, key);
-			if (data !== undefined) found.push({ key, data });
+		const peeked = new Set<string>();
+		for (const scope of this.scopesOf(name)) {
+			const store = this.world.store(name, scope);
+			for (const key of store.keys()) {
+				if (isInternal(name, key) || peeked.has(key)) continue;
+				if (typeIs(source, "string")) {
+					const value = store.get(key);
+					// A record that has only messages belongs to somebody who has never played.
+					if (!isRecord(value) || value.Data !== undefined)
+						found.push({ key: scope === "global" ? key : `${scope}/${key}`, data: dataIn(value) });
+					continue;
+				}
+				// The driver reads in its own scope, which it does not reveal.
+				peeked.add(key);
+				const data = peekAt(source, key);
+				if (data !== undefined) found.push({ key, data });
+			}
 		}
 		return found;
 	}
@@ -47,6 +68,23 @@ export class CalmGame implements Calm {
 		// The shortened values look equal, so print them in full.
 		return `${what}: ${textOf(actual)} instead of ${textOf(expected)}`;
 	}
+
+	/** Returns the scopes in which servers have opened a store, and notes that a rule has read it. */
+	private scopesOf(name: string): Array<string> {
+		const opened = this.world.dataStores.openedShelves().filter((shelf) => !isInternal(shelf.name));
+		const scopes = opened.mapFiltered((shelf) => (shelf.name === name ? shelf.scope : undefined));
+		const names = opened.map((shelf) => shelf.name);
+		const hint = names.isEmpty() ? "" : ` Did you mean "${nearest(name, names)}"?`;
+		this.storesRead.set(name, { name, absence: scopes.isEmpty() ? `no server opened it.${hint}` : undefined });
+		return scopes;
+	}
+}
+
+function nameOf(source: unknown): string {
+	if (typeIs(source, "string")) return source;
+	const name = typeIs(source, "table") ? rawget(source, "name") : undefined;
+	if (typeIs(name, "string")) return name;
+	error(`calm.all takes a driver or a store's name, but got a ${typeOf(source)}. On a drop-in, pass the name.`, 0);
 }
 
 function peekAt(source: DataSource<unknown>, key: string): unknown {

@@ -1,6 +1,7 @@
 import { Server } from "../cloud/server";
 import { World } from "../cloud/world";
 import { ActionErrors } from "./actionResults";
+import { StoreRead } from "./calmGame";
 import { Felt } from "./dataWatch";
 import { CommitCounter } from "./commitCounter";
 import { RemoteEffect } from "./remoteEffects";
@@ -17,8 +18,9 @@ export interface Figures {
 	readonly messages: number;
 	/** Excludes kicks of players who were leaving, and kicks during shutdown. */
 	readonly kicks: number;
-	/** Which of `slowCalls` and `exploiters` are off. */
-	readonly untried: ReadonlyArray<string>;
+	readonly storesRead: ReadonlyArray<StoreRead>;
+	/** The module's `expectedErrors`, which also allow names that nothing matches. */
+	readonly expected: ReadonlyArray<string>;
 	/** Set only if the `chaos` module has `dataOf`. */
 	readonly felt?: Felt;
 	/** Empty unless the `chaos` module has `dataOf`. */
@@ -49,7 +51,8 @@ export function figuresOf(scene: Scene, counter: CommitCounter): Figures {
 		purchases: users.orders.filter(({ isGranted }) => isGranted).size(),
 		messages: counter.messages(),
 		kicks: kicked.size(),
-		untried: (["slowCalls", "exploiters"] as const).filter((option) => !chaos[option]),
+		storesRead: [...scene.storesRead].map(([, read]) => read),
+		expected: chaos.expectedErrors ?? [],
 		felt: watch?.felt(),
 		effects: effects?.all() ?? [],
 		healedRules: [...healedRules],

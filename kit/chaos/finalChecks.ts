@@ -95,7 +95,7 @@ function judge(scene: Scene, { server, booted, chaos }: GameServer, played: Read
 	const deadline = world.now() + SETTLE_SECONDS;
 	const userIds = played.map(({ id }) => id);
 	const purchases = users.orders.map(({ user, productId }) => ({ userId: user.id, productId }));
-	const calm = new CalmGame(world, users, userIds, purchases, booted.gamePasses);
+	const calm = new CalmGame(world, users, userIds, purchases, booted.gamePasses, scene.storesRead);
 	let earlier = { at: 0, broken: [] as ReadonlyArray<Violation> };
 	for (;;) {
 		const at = world.now();

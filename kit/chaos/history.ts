@@ -110,6 +110,9 @@ export class History {
 	/** Returns whether simultaneous changes survived, or undefined if the next load is inconclusive. */
 	public fateOf(changes: ReadonlyArray<Change>): "lost" | "kept" | undefined {
 		if (changes.some(({ leaf, index }) => (this.found.get(leaf)?.last ?? index) < index)) return "lost";
+		// If one field has a value that this session never had, the others may match only by chance: a slot can hold
+		// another item of the same kind.
+		if (changes.some(({ leaf }) => !this.found.has(leaf))) return undefined;
 		return changes.some(({ leaf, index }) => (this.found.get(leaf)?.first ?? -1) >= index) ? "kept" : undefined;
 	}
 }

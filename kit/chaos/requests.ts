@@ -16,15 +16,14 @@ const TIME_DIGITS = 8;
 /** The requests in all stores that have been open for at least `seconds`. */
 export function openRequests(world: World, seconds: number): ReadonlyArray<OpenRequest> {
 	const open = new Array<OpenRequest>();
-	for (const name of world.dataStores.storeNames()) {
-		const store = world.store(name);
+	for (const { name, scope, keys } of world.dataStores.openedShelves()) {
+		const store = world.store(name, scope);
 		for (const key of store.keys()) {
 			const value = store.get(key);
 			if (!isRecord(value)) continue;
 			for (const [id, { Name }] of pairs(requestsIn(value.Data))) {
 				if (world.cloudTime() - (tonumber(id.sub(1, TIME_DIGITS), 16) ?? 0) < seconds) continue;
-				const version = world.dataStores.shelf(name, "global").keys.get(key)?.live();
-				open.push({ name: Name, place: `${name}/${key}`, writer: version?.writer });
+				open.push({ name: Name, place: `${name}/${key}`, writer: keys.get(key)?.live()?.writer });
 			}
 		}
 	}

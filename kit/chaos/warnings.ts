@@ -4,11 +4,17 @@ import { World } from "../cloud/world";
 export interface Warning {
 	/** The first sentence without keys, ids, numbers or cause, for grouping repeats. */
 	readonly kind: string;
+	readonly code: string;
 	/** The message without its traceback. */
 	readonly text: string;
 }
 
 const PREFIX = "Baton: ";
+
+/** Returns the code that ends one of Baton's warnings, or undefined for any other text. */
+function codeOf(warning: string): string | undefined {
+	return warning.match(`^${PREFIX}.* %[([%l_]+)%]$`)[0] as string | undefined;
+}
 
 function kindOf(text: string): string {
 	const [plain] = text
@@ -23,11 +29,23 @@ export function warningsOf({ servers }: World): ReadonlyArray<Warning> {
 	const found = new Array<Warning>();
 	for (const { warnings } of servers) {
 		for (const warning of warnings) {
-			if (warning.sub(1, PREFIX.size()) !== PREFIX) continue;
+			const code = codeOf(warning);
+			if (code === undefined) continue;
 			const [text] = warning.split("\n");
 			const kind = kindOf(text);
-			if (!found.some((each) => each.kind === kind)) found.push({ kind, text });
+			if (!found.some((each) => each.kind === kind)) found.push({ kind, code, text });
 		}
 	}
 	return found;
+}
+
+/**
+ * Returns the warnings that blame the game's code. Letting Baton reject an edit is a valid response to a forgery, so
+ * like a throw, that counts only before `firstMishap`.
+ */
+export function mistakesOf({ trace }: World, firstMishap: number): ReadonlyArray<string> {
+	return trace.events.mapFiltered(({ at, text }) => {
+		const warning = text.match("^warn (.* %(fix your code%) %[[%l_]+%])$")[0] as string | undefined;
+		return warning !== undefined && (codeOf(warning) !== "edit_rejected" || at < firstMishap) ? warning : undefined;
+	});
 }

@@ -4,7 +4,8 @@ import { instancesOf, KIT_PLACE } from "../host/built.js";
 import { StepFailure } from "../host/failure.js";
 import { buildGame, type BuiltGame } from "./buildGame.js";
 import { tableText } from "./chaosTable.js";
-import { noDataText, outcomeText, storyText, tallyText, untriedText, warningsText } from "./chaosText.js";
+import { missingModuleText } from "./chaosTemplate.js";
+import { halfSavedText, noDataText, outcomeText, storyText, tallyText, warningsText } from "./chaosText.js";
 import {
 	actionErrorsText,
 	healedText,
@@ -12,6 +13,7 @@ import {
 	notReachedText,
 	requiredText,
 	unchangingText,
+	unknownNamesText,
 } from "./coverageText.js";
 import { findProject } from "./findProject.js";
 import { Notices } from "./notices.js";
@@ -21,46 +23,11 @@ export const CHAOS_USAGE = `npx baton-kit chaos                     plays your g
 npx baton-kit chaos --seconds 600       sets the duration; --games 100: the number of games; --first 5000: the first seed
 npx baton-kit chaos --seed 7            plays one seed; --trace also prints the servers' output and requests
 npx baton-kit chaos --keep-going        continues after a broken rule, and counts the failing games
-npx baton-kit chaos --whole             prints the full trace and lists instead of shortening them
+npx baton-kit chaos --whole             prints the full trace, lists and warnings instead of shortening them
 npx baton-kit chaos --place game.rbxl   syncs the project into a place saved from Studio
 npx baton-kit chaos --strict            also fails if a script is stuck in WaitForChild
-npx baton-kit chaos --require-targets   also fails if no game had the target of a trigger
 npx baton-kit chaos other.project.json  uses another Rojo project
 npx baton-kit chaos --compare ../old    plays the same seeds on that project too, and prints both summaries`;
-
-const MISSING = `has no module named "chaos", which lists what players do and what must always be true. Name the Rojo project that has it, or create a file such as tests/chaos.luau in a folder that your project syncs and no loader reads:
-
-return {
-	slowCalls = true,
-	exploiters = true,
-	forgedTriggers = true,
-	actions = {
-		give = function(player)
-			player:fire("Give", player:friend(), player:number(1, 50))
-		end,
-	},
-	rules = {
-		["nobody owes coins"] = function(calm)
-			for _, stored in calm:all("PlayerData") do
-				if stored.data.coins < 0 then
-					return stored.key
-				end
-			end
-		end,
-		["no item id exists twice"] = function(calm)
-			local seen = {}
-			for _, stored in calm:all("PlayerData") do
-				for _, item in stored.data.items or {} do
-					local id = if type(item) == "table" then item.id else item
-					if seen[id] then
-						return tostring(id)
-					end
-					seen[id] = true
-				end
-			end
-		end,
-	},
-}`;
 
 /** The most replays for minimizing a failure. A count, unlike a time limit, gives the same result on every machine. */
 const RETRIES = 300;
@@ -76,9 +43,10 @@ function numberOf(name: string, text: string | undefined): number | undefined {
 }
 
 /** Throws with an example file if the game has no `chaos` module. */
-function checkModule({ place }: BuiltGame, project = "Your game"): void {
+function checkModule({ place, files }: BuiltGame, project = "Your game"): void {
 	const modules = instancesOf(place).filter(({ className }) => className === "ModuleScript");
-	if (!modules.some(({ name }) => name === "chaos")) throw new StepFailure(`${project} ${MISSING}`);
+	if (!modules.some(({ name }) => name === "chaos"))
+		throw new StepFailure(missingModuleText(project, files.hasTypeScript()));
 }
 
 /** Shows a progress line in a terminal, replacing the previous one. */
@@ -115,7 +83,7 @@ function print({ game }: Subject, ...paragraphs: ReadonlyArray<string>): void {
 interface ReportFlags {
 	readonly strict?: boolean;
 	readonly whole?: boolean;
-	readonly "require-targets"?: boolean;
+	readonly seed?: string;
 }
 
 /** Prints a search's results and its `table`, which may be empty. Returns true if the search passed. */
@@ -124,26 +92,23 @@ function report(subject: Subject, { failure, tally }: ChaosOutcome, table: strin
 	const { coverage } = tally;
 	const { strict = false, whole = false } = flags;
 	const notReached = notReachedText(coverage, whole, (line) => game.files.translate(line));
-	print(subject, notices.report(), requiredText(coverage));
+	const alerts = [notices.report(), requiredText(coverage)];
 	if (failure !== undefined) {
 		// No player has acted in a game that does not start.
-		print(subject, failure.happened > 0 ? notReached : "");
+		print(subject, ...alerts, failure.happened > 0 ? notReached : "");
 		console.log(game.files.translate(storyText(failure, command)));
 		return false;
 	}
-	print(subject, warningsText(tally), tallyText(tally, command), actionErrorsText(coverage), healedText(coverage));
-	if (tally.hasNoData(!notices.isEmpty())) {
-		print(subject, notReached);
-		console.log(noDataText(tally));
-		return false;
-	}
-	print(subject, table, unchangingText(coverage, whole), notReached, untriedText(tally));
+	// One replayed game need not have every target or store.
+	const unknownNames = flags.seed === undefined ? unknownNamesText(coverage) : "";
+	const whyUnchecked = tally.hasNoData(!notices.isEmpty()) ? noDataText(tally) : unknownNames;
 	const waiting = notices.isEmpty() ? "" : `, with ${notices.waiting()}`;
-	console.log(`${outcomeText(tally)}${waiting}; ${leftOutText(coverage)}`);
-	const lacksTargets = flags["require-targets"] === true && coverage.missingTargets().length > 0;
-	if (lacksTargets)
-		console.log('The search fails, because of --require-targets. Correct the names under "Not reached".');
-	return tally.brokenGames === 0 && !lacksTargets && (!strict || notices.isEmpty());
+	const verdict = whyUnchecked || `${outcomeText(tally)}${waiting}; ${leftOutText(coverage)}`;
+	print(subject, verdict, tallyText(tally, command), notReached, ...alerts);
+	print(subject, actionErrorsText(coverage), healedText(coverage));
+	if (whyUnchecked === "") print(subject, unchangingText(coverage, whole), table, halfSavedText(tally, command));
+	print(subject, warningsText(tally, whole));
+	return whyUnchecked === "" && tally.brokenGames === 0 && (!strict || notices.isEmpty());
 }
 
 /** Runs `baton-kit chaos`, and returns the exit code. */
@@ -159,6 +124,7 @@ export async function chaos(args: Array<string>): Promise<number> {
 			place: { type: "string" },
 			trace: { type: "boolean" },
 			strict: { type: "boolean" },
+			// It has no effect, since a missing target always fails.
 			"require-targets": { type: "boolean" },
 			"keep-going": { type: "boolean" },
 			compare: { type: "string" },
@@ -211,12 +177,12 @@ export async function chaos(args: Array<string>): Promise<number> {
 	let isPassed = true;
 	for (const subject of [own, other]) {
 		const outcome = await search(subject, columns[0]?.tally.games ?? games, seconds / 2);
-		console.log(`${columns.length > 0 ? "\n" : ""}${subject.title}:\n`);
+		console.log(`${subject.title}:\n`);
 		isPassed = report(subject, outcome, "", values) && isPassed;
 		// A game that does not start has nothing to compare.
 		if (outcome.failure !== undefined) return 1;
 		columns.push({ ...subject, ...outcome });
 	}
-	console.log(`\n${tableText(columns)}`);
+	console.log(tableText(columns));
 	return isPassed ? 0 : 1;
 }

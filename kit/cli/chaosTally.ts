@@ -13,6 +13,7 @@ export interface RuleCount {
 
 /** One kind of warning, with the text from the lowest seed that had it. */
 export interface WarningCount {
+	readonly code: string;
 	readonly text: string;
 	readonly games: number;
 	readonly seed: number;
@@ -24,6 +25,8 @@ export class ChaosTally {
 	public brokenGames = 0;
 	/** The total number of player actions and faults. */
 	public happened = 0;
+	/** The lowest seed that had a half-saved transfer. */
+	public halfSavedSeed?: number;
 	public readonly figures = new Array<Figures>();
 	public readonly coverage = new SearchCoverage();
 	private readonly byKind = new Map<string, WarningCount>();
@@ -37,9 +40,10 @@ export class ChaosTally {
 		this.happened += happened;
 		this.uses.add(dataUse);
 		if (figures !== undefined) this.figures.push(figures);
-		for (const { kind, text } of warnings) {
+		if ((figures?.felt?.torn ?? 0) > 0) this.halfSavedSeed = Math.min(seed, this.halfSavedSeed ?? seed);
+		for (const { kind, code, text } of warnings) {
 			const known = this.byKind.get(kind);
-			const first = known !== undefined && known.seed < seed ? known : { text, seed };
+			const first = known !== undefined && known.seed < seed ? known : { code, text, seed };
 			this.byKind.set(kind, { ...first, games: (known?.games ?? 0) + 1 });
 		}
 		if (brokenRules.length > 0) this.brokenGames += 1;

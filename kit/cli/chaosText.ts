@@ -4,6 +4,8 @@ import { linesOf } from "./locate.js";
 import type { ChaosFailure } from "./playedGame.js";
 
 const GUARANTEES = 'See "Exceptions" in its manual';
+/** So many codes of warnings fit on one line. */
+const CODES_SHOWN = 4;
 
 /** Formats a minimized failure for the terminal. `command` replays the game. */
 export function storyText(failure: ChaosFailure, command: string): string {
@@ -31,16 +33,6 @@ export function outcomeText({ games, happened, brokenGames }: ChaosTally): strin
 	return `${counted(games, "game")}, ${counted(happened, "thing")} that players did or that went wrong: ${verdict}`;
 }
 
-const UNTRIED = { slowCalls: "Roblox calls that yield", exploiters: "repeated or forged remote calls" };
-
-/** Returns a line that names the options that were off, or "" if the search had both. */
-export function untriedText({ figures }: ChaosTally): string {
-	const options = figures[0]?.untried ?? [];
-	if (options.length === 0) return "";
-	const kinds = options.map((option) => UNTRIED[option]).join(", and ");
-	return `Not tried: ${kinds}. Set ${options.join(" and ")} to true in the module "chaos".`;
-}
-
 /** How often each rule was broken. */
 export function tallyText(tally: ChaosTally, command: string): string {
 	const rules = tally.rules();
@@ -52,8 +44,13 @@ export function tallyText(tally: ChaosTally, command: string): string {
 	return lines.join("\n");
 }
 
-/** Each kind of warning that Baton has given, once. */
-export function warningsText(tally: ChaosTally): string {
+/** The codes of Baton's warnings, or with `isWhole` one text of each kind. */
+export function warningsText(tally: ChaosTally, isWhole: boolean): string {
+	const codes = [...new Set(tally.warnings().map(({ code }) => code))];
+	if (!isWhole && codes.length > 0) {
+		const more = codes.length > CODES_SHOWN ? ` and ${codes.length - CODES_SHOWN} more` : "";
+		return `Warnings, which --whole prints: ${codes.slice(0, CODES_SHOWN).join(", ")}${more}`;
+	}
 	return tally
 		.warnings()
 		.map(
@@ -61,6 +58,13 @@ export function warningsText(tally: ChaosTally): string {
 				`Warned in ${games} of ${counted(tally.games, "game")}, as with seed ${seed}:\n    ${text}`,
 		)
 		.join("\n");
+}
+
+/** Says how to see a half-saved transfer, or returns "" if there was none. */
+export function halfSavedText({ halfSavedSeed }: ChaosTally, command: string): string {
+	return halfSavedSeed === undefined
+		? ""
+		: `To see a half-saved transfer: ${command} --seed ${halfSavedSeed} --trace`;
 }
 
 /** Why a search in which no player was loaded fails. */

@@ -1,5 +1,5 @@
 import { counted } from "./counted.js";
-import type { Entrance } from "./playedGame.js";
+import type { Entrance, Target } from "./playedGame.js";
 import type { SearchCoverage } from "./searchCoverage.js";
 
 const KINDS: ReadonlyArray<readonly [kind: Entrance["kind"], noun: string, verb: string]> = [
@@ -10,8 +10,8 @@ const KINDS: ReadonlyArray<readonly [kind: Entrance["kind"], noun: string, verb:
 	["tool", "tool", "activated"],
 	["event", "event", "triggered"],
 ];
-/** The nouns of all kinds of entrances, for the last line. */
-const NOUNS = [...KINDS, ["receipt", "receipt handler"] as const];
+/** The nouns of all kinds of entrances, for the verdict. */
+const NOUNS = [...KINDS, ["receipt", "receipt handler"] as const, ["migration", "migration"] as const];
 /** A list is cut after so many characters, unless the report is whole. */
 const LIST_LENGTH = 400;
 const LINE_LENGTH = 112;
@@ -58,16 +58,13 @@ function unusedNames(all: ReadonlyArray<Entrance>): Array<string> {
 		});
 }
 
-/** Lists the names that `trigger` never found, each with the reason. */
-function missingTargetLines(coverage: SearchCoverage, isWhole: boolean): Array<string> {
-	const all = coverage
-		.missingTargets()
-		.map(({ name, absence = "" }) => `        ${plain(name)}: ${plain(absence)}`)
-		.sort();
+/** Lists names that matched nothing, each with the reason. */
+function missingLines(title: string, missing: ReadonlyArray<Target>, isWhole: boolean): Array<string> {
+	const all = missing.map(({ name, absence = "" }) => `        ${plain(name)}: ${plain(absence)}`).sort();
 	if (all.length === 0) return [];
 	const shown = isWhole ? all : all.slice(0, TARGETS_SHOWN);
 	if (shown.length < all.length) shown.push(`        and ${all.length - shown.length} more, which --whole lists`);
-	return ["    No game had these targets of trigger:", ...shown];
+	return [`    ${title}:`, ...shown];
 }
 
 /** Lists the handlers that no player set off and the calls that the kit refused, or returns "" if there are none. */
@@ -89,24 +86,47 @@ export function notReachedText(
 		const names = unusedNames(all);
 		add(`No action ${verb} ${names.length} of ${counted(all.length, noun)} with a handler`, names);
 	}
-	const receipts = coverage.entrances("receipt").flatMap(({ path, isUsed }) => (isUsed ? [] : [path]));
-	add('No purchase reached these receipt handlers. List product ids as "products" in the module "chaos"', receipts);
-	lines.push(...missingTargetLines(coverage, isWhole));
+	const unused = (kind: Entrance["kind"]): Array<string> =>
+		coverage.entrances(kind).flatMap(({ path, isUsed }) => (isUsed ? [] : [path]));
+	add(
+		'No purchase reached these receipt handlers. List product ids as "products" in the module "chaos"',
+		unused("receipt"),
+	);
+	add(
+		'All players were new, so these migrations never ran. See "Test a migration" in the manual',
+		unused("migration"),
+	);
+	lines.push(
+		...missingLines("No game had these targets of trigger", coverage.targets.missing(), isWhole),
+		...missingLines("No game had these stores, which a rule reads", coverage.stores.missing(), isWhole),
+	);
 	return lines.length === 0 ? "" : ["Not reached:", ...lines].join("\n");
 }
 
-/** Returns the clause of the last line that counts what the search left out, or else what it reached. */
+/** Returns the clause of the verdict that counts what the search left out, or else what it reached. */
 export function leftOutText(coverage: SearchCoverage): string {
 	const listed = (counts: ReadonlyArray<readonly [count: number, noun: string]>): string =>
 		counts.flatMap(([count, noun]) => (count > 0 ? [counted(count, noun)] : [])).join(", ");
 	const unused = (kind: Entrance["kind"]): number => coverage.entrances(kind).filter(({ isUsed }) => !isUsed).length;
 	const leftOut = listed([
 		...NOUNS.map(([kind, noun]) => [unused(kind), noun] as const),
-		[coverage.missingTargets().length, "missing target"],
+		[coverage.targets.missing().length, "missing target"],
+		[coverage.stores.missing().length, "missing store"],
 		[coverage.refusals().length, "refused call"],
 	]);
 	if (leftOut !== "") return `left out: ${leftOut}`;
 	return `reached: ${listed(NOUNS.map(([kind, noun]) => [coverage.entrances(kind).length, noun])) || "0 remotes"}`;
+}
+
+/** Says why a search fails whose module names something that no game had, or returns "". */
+export function unknownNamesText(coverage: SearchCoverage): string {
+	const names = coverage.unknownNames();
+	if (names.length === 0) return "";
+	return [
+		'Broken: the module "chaos" names only targets and stores that the game has',
+		...listLines(names, "    ", false),
+		"    Correct each name. If it may be missing from every game, add it to expectedErrors.",
+	].join("\n");
 }
 
 /** Warns of a module that the published game would require too, or returns "". */

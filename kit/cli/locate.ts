@@ -35,6 +35,11 @@ export class Files {
 		visit(sourcemap, "");
 	}
 
+	/** Whether roblox-ts compiles some of the game's scripts. */
+	public hasTypeScript(): boolean {
+		return this.typeScript.length > 0;
+	}
+
 	/** Also finds the files of another project, whose scripts' names begin with `prefix`. */
 	public include(prefix: string, other: Files): void {
 		for (const [script, file] of other.files) this.files.set(prefix + script, file);

@@ -1,6 +1,7 @@
 /** See `Warning` in kit/chaos/warnings.ts. */
 export interface Warning {
 	readonly kind: string;
+	readonly code: string;
 	readonly text: string;
 }
 
@@ -27,15 +28,16 @@ export interface Figures {
 	readonly purchases: number;
 	readonly messages: number;
 	readonly kicks: number;
-	readonly untried?: ReadonlyArray<"slowCalls" | "exploiters">;
+	readonly storesRead: ReadonlyArray<Target>;
+	readonly expected: ReadonlyArray<string>;
 	readonly felt?: Felt;
 	readonly effects?: ReadonlyArray<{ readonly remote: string; readonly hasChanged: boolean }>;
 	readonly healedRules?: ReadonlyArray<string>;
 }
 
-/** An instance, event or receipt handler that a player can set off. */
+/** An instance, event, receipt handler or migration that a player can set off. */
 export interface Entrance {
-	readonly kind: "remote" | "prompt" | "click" | "touch" | "tool" | "event" | "receipt";
+	readonly kind: "remote" | "prompt" | "click" | "touch" | "tool" | "event" | "receipt" | "migration";
 	/** The same for all its copies, on every server. */
 	readonly key: string;
 	readonly path: string;
@@ -49,10 +51,10 @@ export interface Refusal {
 	readonly line: string;
 }
 
-/** A name or path that an action has passed to `trigger`. */
+/** A name or path that an action has passed to `trigger`, or a rule to `calm.all`. */
 export interface Target {
 	readonly name: string;
-	/** Why it never matched anything that a player can use. Undefined if it did. */
+	/** Why it never matched anything. Undefined if it did. */
 	readonly absence?: string;
 }
 

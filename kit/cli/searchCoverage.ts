@@ -3,13 +3,34 @@ import type { ActionErrors, Entrance, PlayedGame, Refusal, Target } from "./play
 /** Something that happened in several games, as it was in the one with the lowest `seed`. */
 type Earliest<T> = T & { readonly seed: number };
 
+/** Finds the names that matched nothing in any game. */
+class Absences {
+	private readonly absent = new Map<string, Earliest<Target>>();
+	private readonly found = new Set<string>();
+
+	public add(targets: ReadonlyArray<Target>, seed: number): void {
+		for (const target of targets) {
+			if (target.absence === undefined) this.found.add(target.name);
+			else if (seed < (this.absent.get(target.name)?.seed ?? Infinity))
+				this.absent.set(target.name, { ...target, seed });
+		}
+	}
+
+	public missing(): Array<Target> {
+		return [...this.absent.values()].filter(({ name }) => !this.found.has(name));
+	}
+}
+
 /** Aggregates what the games of a search have reached, independently of the order in which they finish. */
 export class SearchCoverage {
 	private readonly byKey = new Map<string, Entrance>();
 	private readonly byName = new Map<string, Earliest<Refusal>>();
 	private readonly hasChanged = new Map<string, boolean>();
-	private readonly absentTargets = new Map<string, Earliest<Target>>();
-	private readonly foundTargets = new Set<string>();
+	private expected: ReadonlyArray<string> = [];
+	/** The names that actions have passed to `trigger`. */
+	public readonly targets = new Absences();
+	/** The stores that rules have read. */
+	public readonly stores = new Absences();
 	/** True if one of the game's scripts has required the module "chaos". */
 	public isRequiredByGame = false;
 	public readonly actionErrors = new Map<string, Earliest<ActionErrors>>();
@@ -26,11 +47,9 @@ export class SearchCoverage {
 			if (seed < (this.byName.get(refusal.name)?.seed ?? Infinity))
 				this.byName.set(refusal.name, { ...refusal, seed });
 		}
-		for (const target of coverage?.targets ?? []) {
-			if (target.absence === undefined) this.foundTargets.add(target.name);
-			else if (seed < (this.absentTargets.get(target.name)?.seed ?? Infinity))
-				this.absentTargets.set(target.name, { ...target, seed });
-		}
+		this.targets.add(coverage?.targets ?? [], seed);
+		this.stores.add(figures?.storesRead ?? [], seed);
+		this.expected = figures?.expected ?? this.expected;
 		this.isRequiredByGame ||= coverage?.isRequiredByGame === true;
 		for (const { remote, hasChanged } of figures?.effects ?? [])
 			this.hasChanged.set(remote, hasChanged || this.hasChanged.get(remote) === true);
@@ -54,9 +73,10 @@ export class SearchCoverage {
 		return [...byPath.values()];
 	}
 
-	/** The names that actions have passed to `trigger`, and that no game found. */
-	public missingTargets(): Array<Target> {
-		return [...this.absentTargets.values()].filter(({ name }) => !this.foundTargets.has(name));
+	/** The targets and stores that no game had, and that `expectedErrors` does not allow. */
+	public unknownNames(): Array<string> {
+		const names = [...this.targets.missing(), ...this.stores.missing()].map(({ name }) => name);
+		return names.filter((name) => !this.expected.some((part) => name.includes(part)));
 	}
 
 	public refusals(): Array<Refusal> {

@@ -17,7 +17,7 @@ export const TEST_USAGE = `npx baton-kit test                      runs the spec
 npx baton-kit test shop                 runs only those with "shop" in their path
 npx baton-kit test other.project.json   uses another Rojo project
 npx baton-kit test --place game.rbxl    syncs the project into a place saved from Studio
-npx baton-kit test --strict             also fails on warnings, and on scripts stuck in WaitForChild
+npx baton-kit test --strict             also fails on any warning, and on scripts stuck in WaitForChild
 npx baton-kit test --watch              runs them again whenever a file changes`;
 
 const NO_SPECS = `The place has no specs. Write one: a ModuleScript whose name ends with ".spec", such as shop.spec.luau or shop.spec.ts, in a folder that your Rojo project syncs:
@@ -64,7 +64,7 @@ function filterOf(word: string): string {
 	return (isPath ? shown(path) : path).toLowerCase();
 }
 
-/** Builds the game and runs its specs. Returns true if at least one ran and all passed. */
+/** Builds the game and runs its specs. Returns true if at least one ran, all passed, and Baton saw no mistake. */
 async function testOnce({ project, savedPlace, isStrict, words, changes }: Choice): Promise<boolean> {
 	const began = performance.now();
 	const game = await buildGame(project, savedPlace);
@@ -109,7 +109,7 @@ async function testOnce({ project, savedPlace, isStrict, words, changes }: Choic
 	const noticed = notices.isEmpty() ? "" : `, ${notices.counts()}`;
 	const seconds = ((performance.now() - began) / 1000).toFixed(1);
 	console.log(`\n${run.passed} passed, ${run.failures.length} failed${skipped}${noticed} (${seconds} s)`);
-	return run.failures.length === 0 && (!isStrict || notices.isEmpty());
+	return run.failures.length === 0 && !notices.hasMistakes() && (!isStrict || notices.isEmpty());
 }
 
 /** Runs the specs again after each change, until the process is ended. */

@@ -27,9 +27,6 @@ local function forEveryone(holds: (data: any) -> boolean): (calm: any) -> ()
 end
 
 return {
-	slowCalls = true,
-	exploiters = true,
-	forgedTriggers = true,
 	actions = require(script.Parent.actions),
 	products = { Data.PRODUCT },
 	services = {

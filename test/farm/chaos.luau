@@ -49,9 +49,6 @@ local function forEach(name: string, holds: (entry: any, previous: any, data: an
 end
 
 return {
-	slowCalls = true,
-	exploiters = true,
-	forgedTriggers = true,
 	beforeScripts = beforeScripts,
 	actions = {
 		plant = function(player: any)

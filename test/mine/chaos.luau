@@ -9,9 +9,6 @@ local function forEveryone(holds: (data: any, ownsPass: boolean) -> boolean): (c
 end
 
 return {
-	slowCalls = true,
-	exploiters = true,
-	forgedTriggers = true,
 	actions = {
 		buy = function(player: any)
 			-- Most players never buy the pass, and nobody buys it twice.

@@ -14,7 +14,10 @@ export const CORRECT_GAMES = 200;
 /** Each game stays in a folder below this one, so that its seeds can be replayed. */
 export const FOLDER = fromRoot("build", "planted");
 
-const WITHOUT_OPTIONS = ["slowCalls", "exploiters", "forgedTriggers"].map((option): Edit => [`${option} = true,`, ""]);
+const WITHOUT_OPTIONS: Edit = [
+	"\n\trules = {",
+	"slowCalls = false, exploiters = false, forgedTriggers = false, rules = {",
+];
 /** Disables the farm's checks, and replaces its rules with one against debt. Luau keeps the later of two `rules` fields. */
 const WITHOUT_BOUNDS: ReadonlyArray<Edit> = [
 	["player:check(not plantedAt", "player:check(true or not plantedAt"],
@@ -43,7 +46,7 @@ function search(name: string, edits: ReadonlyArray<Edit>, games: number, measure
 	const service = { $path: "src", Baton: { $path: model } };
 	const folder = writeGame(join(FOLDER, game, name.replaceAll(/\W+/g, "-")), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: service },
-		...plant([...edits, ...(isPlain ? WITHOUT_OPTIONS : []), ...(lacksBounds ? WITHOUT_BOUNDS : [])], game),
+		...plant([...edits, ...(isPlain ? [WITHOUT_OPTIONS] : []), ...(lacksBounds ? WITHOUT_BOUNDS : [])], game),
 	});
 	return runKitSources("chaos", folder, "--first", String(firstSeed), "--games", String(games), "--whole");
 }

@@ -16,9 +16,6 @@ const priceOf = ({ kind }: Item): number => SHOP.find((listing) => listing.kind 
 
 /** `npx baton-kit chaos` plays these actions with faults and forged calls, and reports how a rule can be broken. */
 const chaos: Chaos = {
-	slowCalls: true,
-	exploiters: true,
-	forgedTriggers: true,
 	actions: {
 		trade: (player) => {
 			const partner = player.partner();

@@ -60,6 +60,11 @@ export class DataStoreCloud {
 		return shelf;
 	}
 
+	/** Every store and scope that has been opened, sorted by both. */
+	public openedShelves(): Array<Shelf> {
+		return [...this.shelves].sort(([a], [b]) => a < b).map(([, shelf]) => shelf);
+	}
+
 	/** What an ordered store holds. */
 	public orderedValues(name: string, scope: string): Map<string, number> {
 		const id = `${name}\n${scope}`;

@@ -52,6 +52,27 @@ function api.memberOf(className: string, name: string): Member?
 	return nil
 end
 
+function api.classNames(): { string }
+	return api.get("classes")
+end
+
+-- The names of a class's own and inherited members, or nil if there is no such class.
+function api.membersOf(className: string): { string }?
+	local names = {}
+	for _, owner in api.lineage(className) do
+		local class = api.class(owner)
+		if class == nil then
+			return nil
+		end
+		for _, kind in { "properties", "methods", "events" } do
+			for name in class[kind] do
+				table.insert(names, name)
+			end
+		end
+	end
+	return names
+end
+
 -- How a spec supplies a member of a class, a member of a global table, or (without `name`) a global.
 function api.advice(owner: string, name: string?): string
 	local class = name and api.class(owner)

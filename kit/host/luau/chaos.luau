@@ -43,6 +43,7 @@ local function bootUnstarted(server: any, options: any, say: (string) -> ()): an
 		onLoaded = options.delayCall and function(module: any, exports: any)
 			addCongestion(module, exports, options.delayCall)
 			edits.watch(module, exports)
+			coverage.watchMigrations(module, exports)
 		end,
 		onRequired = coverage.noteRequire,
 		print = say,

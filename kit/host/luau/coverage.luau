@@ -41,7 +41,8 @@ local KINDS: { [string]: { [string]: string } } = {
 
 -- Nil outside a search, which then records nothing.
 local handlers: { Handler }? = nil
-local receipts: { Entrance } = {}
+-- Receipt handlers and migrations, which belong to no instance.
+local callbacks: { Entrance } = {}
 local refusals: { [string]: string } = {}
 -- For each name that was passed to `trigger`: why it found nothing, or false once it has found something.
 local absences: { [string]: string | false } = {}
@@ -69,10 +70,37 @@ function coverage.watchReceipts(name: string, decide: any, products: { number }?
 		path ..= if index == 1 then ` for {id}` else ` and {id}`
 	end
 	local entrance = { kind = "receipt", key = path, path = path, isUsed = false }
-	table.insert(receipts, entrance)
+	table.insert(callbacks, entrance)
 	return function(...: any): ...any
 		entrance.isUsed = true
 		return decide(...)
+	end
+end
+
+-- Records the drivers' migrations and which of them run, by wrapping src/record/migrations.ts. Call it for each module
+-- that a server has loaded.
+function coverage.watchMigrations(module: any, exports: any)
+	if not (module.Name == "migrations" and type(exports) == "table" and rawget(exports, "checkMigrationNames")) then
+		return
+	end
+	local check, run = exports.checkMigrationNames, exports.runMigrations
+	local function note(name: any, isUsed: boolean)
+		-- Baton's own migrations only mark a record.
+		if type(name) == "string" and string.sub(name, 1, 2) ~= "CK" then
+			table.insert(callbacks, { kind = "migration", key = `migration {name}`, path = name, isUsed = isUsed })
+		end
+	end
+	function exports.checkMigrationNames(all: { string }): string?
+		for _, name in all do
+			note(name, false)
+		end
+		return check(all)
+	end
+	function exports.runMigrations(data: any, stored: { string }, migrations: { any }, watch: any): any
+		for index = #exports.ownMigrations(stored) + 1, #migrations do
+			note(migrations[index].name, true)
+		end
+		return run(data, stored, migrations, watch)
 	end
 end
 
@@ -99,7 +127,7 @@ end
 
 -- Starts the record of a new game.
 function coverage.start()
-	handlers, receipts, refusals, absences, isRequiredByGame = {}, {}, {}, {}, false
+	handlers, callbacks, refusals, absences, isRequiredByGame = {}, {}, {}, {}, false
 	tree.onHandler, api.onRefusal = noteHandler, noteRefusal
 end
 
@@ -161,7 +189,7 @@ function coverage.finish(): Coverage
 			add(entranceOf(state, handler))
 		end
 	end
-	for _, entrance in receipts do
+	for _, entrance in callbacks do
 		add(entrance)
 	end
 	for name, line in refusals do

@@ -9,7 +9,7 @@ local TESTEZ = { "ReplicatedStorage", "include", "node_modules", "@rbxts", "test
 
 -- `place`: that of the kit; `gamePlace`: that of the specs.
 return function(scheduler, place: number, gamePlace: number, onPrint: (string) -> ())
-	local model = servers.library(place, onPrint, { __BATON_KIT = newKitHost(scheduler, gamePlace, onPrint) })
+	local model = servers.library(place, onPrint, { __BATON_KIT = newKitHost(scheduler, gamePlace) })
 	local library = { testez = model.find(table.unpack(TESTEZ)), require = model.require }
 
 	function library.api()

@@ -112,7 +112,7 @@ function economy.chaos(options)
 			return calm:same("pets", #found.ids, PETS * found.funded)
 		end
 	end
-	return { slowCalls = true, exploiters = true, actions = options.actions, products = options.products, rules = rules }
+	return { actions = options.actions, products = options.products, rules = rules }
 end
 
 return economy

@@ -18,6 +18,7 @@ interface Purse {
 
 const withdrawing: Chaos = {
 	players: 2,
+	exploiters: false,
 	actions: { withdraw: (player) => player.fire("Withdraw") },
 	rules: {
 		"no coin is made or lost": (calm) => {

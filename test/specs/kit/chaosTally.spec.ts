@@ -114,7 +114,7 @@ export = () => {
 			}
 			expect(gifts > 20).to.equal(true);
 			// A player's first tenth of a second counts as the load.
-			expect(counted).to.be.near(gifts * 0.95, gifts * 0.05);
+			expect(counted >= gifts * 0.9 && counted <= gifts).to.equal(true);
 		});
 
 		it("does not count a fully saved or fully lost transfer as half-saved, and reports no false loss", () => {
@@ -173,7 +173,7 @@ export = () => {
 				const pay = driver.message("pay", (data, coins: number) => ({ coins: data.coins + coins }));
 				driver.attach();
 				for (const key of [1, 2])
-					platform.warn(`Baton: "Player_${key}" took ${key}.5 s: cause ${key}\ntraceback`);
+					platform.warn(`Baton: "Player_${key}" took ${key}.5 s: cause ${key}\ntraceback [slow]`);
 				platform.warn("the game's own");
 				const count = (calm: Calm): undefined => {
 					paid = calm.all(driver).reduce((sum, { data }) => sum + data.coins, 0);

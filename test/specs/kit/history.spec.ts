@@ -67,6 +67,15 @@ export = () => {
 			expect(history.note(data, 2).size()).to.equal(2);
 		});
 
+		it("does not take another item of the same kind for a change that was kept", () => {
+			const stolen = [{ base: [] }, { base: [{ id: 1, kind: "Rare" }] }];
+			const fateAfter = (id: number) => {
+				const { history, changes } = play(stolen, { base: [{ id, kind: "Rare" }] });
+				return history.fateOf(changes[1]) ?? "unknown";
+			};
+			expect(`${fateAfter(1)} ${fateAfter(2)}`).to.equal("kept unknown");
+		});
+
 		it("counts a change that the game has reverted as neither lost nor kept", () => {
 			const coins = [100, 90, 100, 80].map((each) => ({ coins: each }));
 			const fatesOf = (loaded: number): string => {

@@ -1,23 +1,9 @@
 import { Cloud, ServiceName } from "../../../kit/api";
-import { hostOfSpecs } from "../../../kit/api/host";
 import { CalmGame } from "../../../kit/chaos/calmGame";
 import { ActingPlayer } from "../../../kit/chaos/chaosPlayer";
-import { expectText, thrownBy } from "../assertions";
+import { thrownBy } from "../assertions";
 
 type Functions = Record<string, (...args: Array<unknown>) => unknown>;
-
-/** Returns what the kit prints during `body`. */
-function printedBy(body: () => void): Array<string> {
-	const host = hostOfSpecs() as { print: (text: string) => void };
-	const [own, lines] = [host.print, new Array<string>()];
-	host.print = (text) => lines.push(text);
-	try {
-		body();
-	} finally {
-		host.print = own;
-	}
-	return lines;
-}
 
 function start() {
 	const cloud = new Cloud({ services: "fast" });
@@ -25,49 +11,44 @@ function start() {
 }
 
 export = () => {
-	describe("a service name passed to the kit", () => {
-		it("that is unknown warns once, with the spec's line and the valid names", () => {
+	describe("a misspelled name passed to the kit", () => {
+		it("throws, and suggests the nearest valid one", () => {
 			const { cloud, server } = start();
-			const service = "DataStoreService" as ServiceName;
-			const lines = printedBy(() => {
-				cloud.fail(service, 5);
-				cloud.fail(service, 5);
-				cloud.addFault({ service, effect: "hang" });
-				server.cutOff(service);
-				server.reconnect(service);
-				server.cutOff("Teleport" as ServiceName);
-			});
-			const calls = ["fail", "addFault", "cutOff", "reconnect", "cutOff"];
-			expect(lines.size()).to.equal(calls.size());
-			calls.forEach((call, index) => {
-				const names = '"DataStore", "Messaging", "MemoryStore", "Http"';
-				const ending = call === "fail" ? ', "Teleport".' : ".";
-				expectText(lines[index], "mistakes.spec:", `${call} has no effect`, names + ending);
-			});
-			expectText(lines[0], '"DataStoreService"');
+			const service = "Datastores" as ServiceName;
+			const fault = (fields: object) => () => cloud.addFault({ service: "DataStore", effect: "hang", ...fields });
+			const calls: Array<[call: () => unknown, meant: string]> = [
+				[() => cloud.fail(service, 5), "DataStore"],
+				[() => server.cutOff(service), "DataStore"],
+				[() => server.reconnect(service), "DataStore"],
+				[() => server.crashAtWrite(1, "befor" as never), "before"],
+				[fault({ service }), "DataStore"],
+				[fault({ effect: "loseAnswr" }), "loseAnswer"],
+				[fault({ op: "Update" }), "UpdateAsync"],
+				[fault({ stage: "response" }), "respond"],
+				[fault({ keyprefix: "Player" }), "keyPrefix"],
+				[() => new Cloud({ sed: 2 } as object), "seed"],
+				[() => new Cloud({ services: "nera" as never }), "near"],
+				[() => new Cloud({ switches: { limit: false } as object }), "limits"],
+				[() => new Cloud({ switches: { handlerOrder: "oldest" as never } }), "oldestFirst"],
+				[() => cloud.startServer({ projekt: "live" } as object), "project"],
+				[() => cloud.startServer({ classes: { Playr: {} } }), "Player"],
+				[() => cloud.startServer({ classes: { Player: { Accountage: 1 } } }), "AccountAge"],
+				[() => cloud.startServer({ services: { BadgeServce: {} } }), "BadgeService"],
+			];
+			for (const [call, meant] of calls) thrownBy(call, `Did you mean "${meant}"?`);
+			thrownBy(() => new Cloud({ switches: { limits: "false" as never } }), "takes a boolean");
+			thrownBy(fault({ durableOnly: 1 }), "Set it to true or false");
+			expect(cloud.servers.size()).to.equal(1);
 		});
 
-		it("that is valid or omitted prints nothing", () => {
-			const { cloud, server } = start();
-			const lines = printedBy(() => {
-				for (const service of ["DataStore", "Messaging", "MemoryStore", "Http"] as const) {
-					cloud.fail(service, 5);
-					cloud.addFault({ service, effect: "hang" });
-					server.cutOff(service);
-					server.reconnect(service);
-				}
-				cloud.fail("Teleport", 5);
-				cloud.loseMessages(5);
-				server.crashAtWrite();
-				server.cutOff();
-				server.reconnect();
-			});
-			expect(lines.join("\n")).to.equal("");
+		it("is not suspected in a member that Roblox may have added", () => {
+			const { game: place } = start().cloud.startServer({ scripts: false, services: { Lighting: { Moons: 2 } } });
+			expect((place.GetService("Lighting") as unknown as { Moons: number }).Moons).to.equal(2);
 		});
 	});
 
 	describe("calling a kit method with a dot instead of a colon", () => {
-		it("is named in the error, at the spec's line, and causes no other warning", () => {
+		it("is named in the error, at the spec's line", () => {
 			const { cloud, server } = start();
 			const ann = server.join(1);
 			const fault = cloud.addFault({ service: "Http", effect: "hang" });
@@ -86,13 +67,10 @@ export = () => {
 				["player", ActingPlayer, "number", [1, 50]],
 				["calm", CalmGame, "all", ["Players"]],
 			];
-			const lines = printedBy(() => {
-				for (const [variable, object, method, args] of calls) {
-					const call = (): unknown => (object as Functions)[method](...args);
-					thrownBy(call, "mistakes.spec:", `with a colon, not a dot: ${variable}:${method}(`);
-				}
-			});
-			expect(lines.join("\n")).to.equal("");
+			for (const [variable, object, method, args] of calls) {
+				const call = (): unknown => (object as Functions)[method](...args);
+				thrownBy(call, "mistakes.spec:", `with a colon, not a dot: ${variable}:${method}(`);
+			}
 		});
 
 		it("is not blamed for another error, and breaks no call that works", () => {
@@ -106,7 +84,7 @@ export = () => {
 		const call = (object: object, method: string, first?: unknown, second?: unknown, third?: unknown): unknown =>
 			(object as Functions)[method](object, first, second, third);
 
-		it("causes an error at the spec's line if the call cannot work", () => {
+		it("causes an error at the spec's line", () => {
 			const { cloud, server } = start();
 			const ann = server.join(1);
 			const calls: Array<[object: object, method: string, args: Array<defined>]> = [
@@ -119,47 +97,27 @@ export = () => {
 				[ann, "hop", [server, "5s"]],
 				[ann, "receive", ["Buy", "sword"]],
 				[ann, "replica", ["Players", ann, "5s"]],
+				[ann, "replica", ["Players", "Bob"]],
+				[ann, "buy", ["Coins"]],
+				[server, "join", ["Ann"]],
+				[server, "crashAtWrite", ["before"]],
+				[cloud, "wait", []],
+				[cloud, "wait", ["5"]],
 			];
 			for (const [object, method, args] of calls)
 				thrownBy(() => call(object, method, ...args), "mistakes.spec:", `${method} needs a number for`);
+			thrownBy(
+				() => call(cloud, "addFault", { service: "Http", effect: "hang", count: "2" }),
+				"number for count",
+			);
+			thrownBy(() => new Cloud({ seed: "2" as never }), 'seed, but got the string "2"');
 			expect(ann.isPlaying()).to.equal(true);
-		});
-
-		it("causes a warning at the spec's line if the call does not throw", () => {
-			const { cloud, server } = start();
-			const ann = server.join(1);
-			const lines = printedBy(() => {
-				call(server, "join", "Ann");
-				call(cloud, "wait");
-				// This game has no products and no replicas.
-				pcall(() => call(ann, "buy", "Coins"));
-				pcall(() => call(ann, "replica", "Players", "Bob", 0));
-				call(server, "crashAtWrite", "before");
-				call(cloud, "addFault", { service: "Http", effect: "hang", count: "2" });
-				pcall(() => new Cloud({ seed: "2" as never }));
-			});
-			const calls = ["join", "wait", "buy", "replica", "crashAtWrite", "addFault", "Cloud"];
-			expect(lines.size()).to.equal(calls.size());
-			calls.forEach((name, index) => expectText(lines[index], "mistakes.spec:", `${name} needs a number for`));
-			expectText(lines[0], 'userId, but got the string "Ann"', 'server:join(1, "Ann")');
-		});
-
-		it("still counts as seconds if it is a string of digits", () => {
-			const { cloud } = start();
-			const lines = printedBy(() => {
-				call(cloud, "fail", "DataStore", "5");
-				call(cloud, "wait", "5");
-			});
-			expect(lines.size()).to.equal(0);
-			expect(cloud.now()).to.be.near(5, 0.1);
 		});
 	});
 
-	it("Cloud:new warns of the colon, since it ignores the options", () => {
+	it("Cloud:new throws, since it would ignore the options", () => {
 		const { new: create } = Cloud as unknown as Functions;
-		const lines = printedBy(() => create(Cloud, { seed: 2 }));
-		expect(lines.size()).to.equal(1);
-		expectText(lines[0], "mistakes.spec:", "with a dot, not a colon: Cloud.new(");
+		thrownBy(() => create(Cloud, { seed: 2 }), "with a dot, not a colon: Cloud.new(");
 	});
 
 	it("the errors for the wrong class of remote and for a path with dots say how to fix the call", () => {

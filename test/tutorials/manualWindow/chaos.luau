@@ -69,9 +69,6 @@ local function trade(player: any)
 end
 
 return {
-	slowCalls = true,
-	exploiters = true,
-	forgedTriggers = true,
 	actions = { trade = trade },
 	rules = {
 		["no pet or coin is made or lost"] = function(calm: any): string?

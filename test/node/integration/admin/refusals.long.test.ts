@@ -94,7 +94,7 @@ test("erased data stays erased, and new data survives a repeated list", () =>
 		const choices = await refused(scene, `erase ${ann!} --yes`, /keeps old versions/);
 		assert.deepEqual(choices, [`erase ${ann!} --yes --purge`, `erase ${ann!} --yes --keep-versions`]);
 		await withDesk(scene, (desk) => assert.rejects(desk.erase(ann!), { type: "misuse", message: /purge/ }));
-		for (const purge of ["false", null] as never[])
+		for (const purge of ["false", null] as Array<never>)
 			await withDesk(scene, (desk) => assert.rejects(desk.erase(ann!, { purge }), /must be a boolean/));
 		await run(scene, choices[1]!);
 

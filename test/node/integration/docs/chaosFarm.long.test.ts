@@ -7,7 +7,7 @@ import { makeGame } from "../../../../tools/lib/packedGame.ts";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel, packedPackages } from "../builds.ts";
-import { lastLineOf, searchGame } from "../kit/chaosGames.ts";
+import { verdictOf, searchGame } from "../kit/chaosGames.ts";
 import { chaosSample } from "./chaosSamples.ts";
 
 /** The handlers that docs/chaos.md describes in words. */
@@ -91,7 +91,7 @@ for (const [language, makeFarm, script, module] of [
 		const search = (handlers: string) =>
 			runKitSources("chaos", writeGame(game, { [script]: handlers }), "--games", "8", "--whole");
 		const correct = await search(handlersOf(module));
-		assert.match(lastLineOf(correct), /every rule was kept; reached: 2 remotes, 1 prompt$/, correct.output);
+		assert.match(verdictOf(correct), /every rule was kept; reached: 2 remotes, 1 prompt$/, correct.output);
 		assert.doesNotMatch(correct.output, /never changed|began to hold|ended with \d/);
 		for (const [rule, edit] of Object.entries(BUGS)) {
 			const { output } = await search(handlersOf(module).replace(...edit));

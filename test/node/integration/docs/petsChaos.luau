@@ -6,9 +6,6 @@ local START_PETS, PET_PRICE = 3, 10
 
 return function(trade: (player: any) -> ()): any
 	return {
-		slowCalls = true,
-		exploiters = true,
-		forgedTriggers = true,
 		actions = { trade = trade },
 		rules = {
 			["no pet is made or lost"] = function(calm: any): string?

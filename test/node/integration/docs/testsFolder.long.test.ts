@@ -39,6 +39,7 @@ const liveSpec = (farm: string): string => `return function()
 end`;
 /** The handlers that the sample's actions need. */
 const HANDLERS = `Instance.new("RemoteEvent", game.ReplicatedStorage).Name = "Plant"
+Instance.new("ProximityPrompt", Instance.new("Part", workspace)).Parent.Name = "Mailbox"
 local harvest = Instance.new("RemoteFunction", game.ReplicatedStorage)
 harvest.Name, harvest.OnServerInvoke = "Harvest", function() end`;
 
@@ -107,6 +108,13 @@ for (const [name, makeFarm, language, tests, ignored] of [
 		assert.match(await run("chaos", "--games", "1"), /own scripts require the module "chaos"/);
 
 		rmSync(join(game, misplaced));
+		const search = async () =>
+			(await runKitSources("chaos", join(game, "tests.project.json"), "--games", "1", "--whole")).output;
+		const [advice, ...template] = (await search()).split("\n\n").slice(-(language === "ts" ? 4 : 2));
+		assert.ok(advice!.includes(`${tests}/chaos.${language}`), advice);
+		writeGame(game, { [`${tests}/chaos.${language}`]: template.join("\n\n") });
+		assert.match(await search(), /the game has no RemoteEvent "Give"/);
+
 		writeGame(game, { [`${tests}/chaos.${language}`]: sample });
 		assert.doesNotMatch(await run("chaos", "--games", "1"), /own scripts require/);
 		if (language === "ts") {

@@ -69,7 +69,7 @@ const CASES: Readonly<Record<string, Case>> = {
 		end)`,
 		chaos: `local wrong, heard = Instance.new("RemoteEvent", game.ReplicatedStorage), Instance.new("RemoteEvent", game.ReplicatedStorage)
 		wrong.Name, heard.Name = "Wrong", "Heard"
-		return { actions = { ping = function(ann)
+		return { exploiters = false, actions = { ping = function(ann)
 			local bob = ann:partner()
 			if not bob then return end
 			local isRight = bob.player.Parent == game.Players and bob.userId ~= ann.userId and bob:received("Ping")[1][1] == "welcome"
@@ -94,7 +94,7 @@ const CASES: Readonly<Record<string, Case>> = {
 			abe:FireClient(player)
 			return Vector3.new(1, 2, 3)
 		end`,
-		chaos: `return { expectedErrors = { "oops" }, actions = { ask = function(ann)
+		chaos: `return { exploiters = false, expectedErrors = { "oops" }, actions = { ask = function(ann)
 			ann:invoke("Ask", nil, ann.player)
 			ann:receive("Abe")
 			ann:receive("Zed")
@@ -106,18 +106,10 @@ const CASES: Readonly<Record<string, Case>> = {
 			/hears: Zed.*\n.*throws: .*oops\n.*kicks.*\n.*hears: Abe\(\)\n.*answers \w+: Vector3\(1, 2, 3\)/,
 		],
 	},
-	"a mistyped field": {
-		main: LOAD,
-		chaos: "return { actions = {}, rules = {}, product = { 1 }, dataof = print }",
-		code: 0,
-		says: [
-			/^Warned in 4 of 4 games.*\n.*"chaos" ignores "dataof", "product"\. Check the spelling\. Its options are .*dataOf/,
-		],
-	},
 	"a single game": {
-		main: `${LOAD}\nwarn("Baton: hello")`,
+		main: `${LOAD}\nwarn("Baton: hello [hello]")`,
 		chaos: "return { actions = {}, rules = { never = function() return false end } }",
-		flags: ["--games", "1", "--keep-going"],
+		flags: ["--games", "1", "--keep-going", "--whole"],
 		code: 1,
 		says: ["Warned in 1 of 1 game,", "Broken in 1 of 1 game:", /^1 game, .*: 1 game broke a rule/m],
 	},
@@ -125,14 +117,14 @@ const CASES: Readonly<Record<string, Case>> = {
 		main: `${LOAD}
 		game.Players.PlayerAdded:Connect(function(player)
 			local id = player:GetJoinData().TeleportData
-			if id then warn(if id == game.PrivateServerId then "Baton: arrived" else "Baton: astray") end
+			if id then warn(if id == game.PrivateServerId then "Baton: here [arrived]" else "Baton: there [astray]") end
 		end)`,
 		chaos: `return { rules = {}, actions = { go = function(ann)
 			local code, id = game.TeleportService:ReserveServer(2)
 			game.TeleportService:TeleportToPrivateServer(2, code, { ann.player }, "", id)
 		end } }`,
 		code: 0,
-		says: ["Warned in 4 of 4 games, as with seed 1:\n    Baton: arrived\n\n", "every rule was kept"],
+		says: ["Warnings, which --whole prints: arrived\n", "every rule was kept"],
 	},
 	"a comparison": {
 		main: LOAD,

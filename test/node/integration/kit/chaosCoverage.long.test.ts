@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
-import { lastLineOf, searchGame } from "./chaosGames.ts";
+import { verdictOf, searchGame } from "./chaosGames.ts";
 
 await makeTestPlace();
 
@@ -52,7 +52,7 @@ test("a search names the handlers that it never set off, and the calls that were
 		),
 	);
 	assert.match(
-		lastLineOf(run),
+		verdictOf(run),
 		/every rule was kept; left out: 2 remotes, 1 prompt, 1 click detector, 1 part, 2 refused calls$/,
 	);
 });
@@ -130,7 +130,7 @@ test("a player uses prompts, click detectors and parts by name, path or instance
 		/does "use": triggers Buy\n.* triggers Workspace\/Button\/ClickDetector in .*\n.* triggers Workspace\/Coin /,
 	);
 	assert.doesNotMatch(run.output, /Not reached|ended with \d/);
-	assert.match(lastLineOf(run), /every rule was kept; reached: 1 prompt, 1 click detector, 1 part$/);
+	assert.match(verdictOf(run), /every rule was kept; reached: 1 prompt, 1 click detector, 1 part$/);
 });
 
 test("a prompt is held for its duration and reaches ProximityPromptService, unless it is disabled", async () => {
@@ -207,5 +207,5 @@ test("dataOf reveals the remotes that change nothing, despite passive income and
 		end }, dataOf = function(player) return Data[player] end`,
 	);
 	assert.match(run.output, /never changed their caller's data.*\n {4}Idle, Look, Others\n/);
-	assert.match(lastLineOf(run), /every rule was kept; reached: 7 remotes$/);
+	assert.match(verdictOf(run), /every rule was kept; reached: 7 remotes$/);
 });

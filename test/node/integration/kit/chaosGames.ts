@@ -15,7 +15,10 @@ const DATA = `local Data = {}
 game.Players.PlayerAdded:Connect(function(player) Data[player] = { coins = 0 } end)
 return Data`;
 
-/** Searches six games of the script `main`. `fields` are those of the module "chaos", which can use `Data` too. */
+/**
+ * Searches six games of the script `main`. `fields` are those of the module "chaos", which can use `Data` too. Only the
+ * attacks that they name are on.
+ */
 export function searchGame(main: string, fields: string, ...flags: ReadonlyArray<string>): Promise<Finished> {
 	const folder = writeGame(tempFolder(), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
@@ -24,9 +27,10 @@ export function searchGame(main: string, fields: string, ...flags: ReadonlyArray
 		"src/chaos.luau": `local Data = require(script.Parent.Data)
 local chaos = { ${fields} }
 chaos.loadsPlayers, chaos.actions, chaos.rules = false, chaos.actions or {}, chaos.rules or {}
+for _, attack in { "slowCalls", "exploiters", "forgedTriggers" } do chaos[attack] = chaos[attack] or false end
 return chaos`,
 	});
-	return runKitSources("chaos", folder, "--games", "6", ...flags);
+	return runKitSources("chaos", folder, ...(flags.includes("--seed") ? [] : ["--games", "6"]), ...flags);
 }
 
-export const lastLineOf = ({ output }: Finished): string => output.trim().split("\n").at(-1)!;
+export const verdictOf = ({ output }: Finished): string => /^\d+ games?, .*|^Broken.*/m.exec(output)?.[0] ?? output;

@@ -1,20 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
-import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
-import { tempFolder } from "../../support/tempFolder.ts";
-import { builtModel } from "../builds.ts";
-import { lastLineOf, searchGame } from "./chaosGames.ts";
-
-await makeTestPlace();
-const model = await builtModel(tempFolder());
-
-/** Searches a game on Baton, whose scripts lie beside it. */
-function searchFiles(files: Readonly<Record<string, string>>, ...flags: ReadonlyArray<string>) {
-	const project = { $className: "DataModel", ServerScriptService: { $path: "src", Baton: { $path: model } } };
-	const game = writeGame(tempFolder(), { "default.project.json": project, ...files });
-	return runKitSources("chaos", game, "--games", "4", "--whole", ...flags);
-}
+import { searchFiles } from "./batonGames.ts";
+import { searchGame, verdictOf } from "./chaosGames.ts";
 
 test("beforeScripts runs once on each server, after services apply and before the scripts", async () => {
 	const run = await searchGame(
@@ -81,7 +68,7 @@ test("dataOf is not called inside an edit that resumes another remote's handler"
 				dataOf = function(player) return driver:profileOf(player).data end,
 			}`,
 	});
-	assert.match(lastLineOf(run), /every rule was kept/, run.output);
+	assert.match(verdictOf(run), /every rule was kept/, run.output);
 	assert.doesNotMatch(run.output, /stale_read|never changed/);
 });
 

@@ -26,26 +26,38 @@ async function play(options: string, args: string, handler: string, ...flags: Ar
 	return (await runKitSources("chaos", folder, "--games", "8", ...flags)).output;
 }
 
-const BOTH = "slowCalls = true, exploiters = true";
 const RACE = `if seen[player] then alarm() end
 	seen[player] = true
 	game.BadgeService:UserHasBadgeAsync(player.UserId, 1)
 	seen[player] = nil`;
 
-test("without the options, nothing yields or is forged, and the summary says so", async () => {
-	const output = await play("", "7", `if value ~= 7 then alarm() end ${RACE}`);
-	assert.match(
-		output,
-		/^Not tried: .*yield.*forged.*Set slowCalls and exploiters to true.*\n\n.*every rule was kept/m,
-	);
+test("with the attacks turned off, nothing yields or is forged", async () => {
+	const output = await play("slowCalls = false, exploiters = false", "7", `if value ~= 7 then alarm() end ${RACE}`);
+	assert.match(output, /every rule was kept/);
 });
 
-test("slowCalls finds a check that is made before a yielding call", async () => {
-	assert.match(await play("slowCalls = true", "7", RACE), /Broken: quiet[^]*UserHasBadgeAsync yields for [\d.]+ s/);
+test("slow calls find a check that is made before a yielding call", async () => {
+	assert.match(await play("exploiters = false", "7", RACE), /Broken: quiet[^]*UserHasBadgeAsync yields for [\d.]+ s/);
+});
+
+test("any four seeds in a row have a game without exploiters", async () => {
+	for (const first of ["1", "1000"]) {
+		const output = await play(
+			"",
+			"7",
+			"if value ~= 7 then alarm() end",
+			"--first",
+			first,
+			"--games",
+			"4",
+			"--keep-going",
+		);
+		assert.match(output, /^Broken in [123] of 4 games/m);
+	}
 });
 
 test("a failing game shrinks to the forgery that breaks the rule", async () => {
-	const output = await play(BOTH, '{ pets = { "Rex" } }', "if #value.pets > 1 then alarm() end");
+	const output = await play("", '{ pets = { "Rex" } }', "if #value.pets > 1 then alarm() end");
 	assert.match(output, /\(3 of the \d+ things/);
 	assert.deepEqual(output.match(/modified client.*/g), [
 		'modified client forges Ask({"pets":["Rex","Rex"]}): an entry twice',
@@ -54,7 +66,7 @@ test("a failing game shrinks to the forgery that breaks the rule", async () => {
 
 test("the trace names each kind of forgery, and a handler may reject them by throwing", async () => {
 	const args = '70, "Rex", true, ann:neighbour(), workspace.Terrain, { 8, ann:number(10, 99) }, "Tom"';
-	const output = await play(BOTH, args, "assert(value == 70)", "--trace", "--games", "5");
+	const output = await play("", args, "assert(value == 70)", "--trace", "--games", "5");
 	for (const expected of [
 		/every rule was kept/,
 		/repeats Ask\(70, "Rex", true/,
@@ -76,18 +88,23 @@ test("the trace names each kind of forgery, and a handler may reject them by thr
 		/: a value of an earlier call/,
 	])
 		assert.ok(expected.test(output), String(expected));
-	assert.ok(!output.includes("Not tried"));
 	assert.ok(!/true, (-\d+|0|[6-9]|\d\d+), /.test(output), "no forgery names a user who is not in the game");
 });
 
 test("an error on an honest call still fails a search with exploiters", async () => {
 	assert.match(
-		await play(BOTH, "7", 'error("oops")', "--whole", "--games", "20"),
+		await play("", "7", 'error("oops")', "--whole", "--games", "20"),
 		/Broken: no script of the game throws/,
 	);
 });
 
-test("an option that is not a boolean is rejected", async () => {
+test("a misspelled option or value is rejected", async () => {
+	assert.match(await play("dataof = print", "7", ""), /has no option "dataof"\. Did you mean "dataOf"\?/);
+	assert.match(
+		await play("classes = { Playr = {} }", "7", ""),
+		/"Playr", which is not a class\. Did you mean "Player"/,
+	);
+	assert.match(await play('products = { "1" }', "7", ""), /needs a number for a product/);
 	assert.match(await play("exploiters = 3", "7", ""), /exploiters is a number\. Set it to true or false/);
 });
 

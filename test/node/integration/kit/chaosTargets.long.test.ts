@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
-import { lastLineOf, searchGame } from "./chaosGames.ts";
+import { verdictOf, searchGame } from "./chaosGames.ts";
 
 await makeTestPlace();
 
@@ -52,7 +52,7 @@ test("every name under Not reached works in trigger", async () => {
 	const run = await searchGame(MAP, `actions = { ${actions.join()} }`, "--strict");
 	assert.equal(run.code, 0, run.output);
 	assert.doesNotMatch(run.output, /ended with \d/);
-	assert.match(lastLineOf(run), /; reached: 2 prompts, 1 click detector, 7 parts, 1 tool$/);
+	assert.match(verdictOf(run), /; reached: 2 prompts, 1 click detector, 7 parts, 1 tool$/);
 });
 
 test("the seed picks among clones, but a whole path means the first one", async () => {
@@ -81,12 +81,12 @@ test("a missing target ends its action without failing, and is listed only if no
 			end,
 			boss = function(ann) coroutine.wrap(function() ann:trigger("Boss") end)() end,
 			axe = function(ann) ann:trigger("Axe") end,
-		}`,
+		}, expectedErrors = { "Axe", "Boss" }`,
 		"--strict",
 	);
 	assert.doesNotMatch(run.output, /no script of the game throws|ended with \d/);
 	assert.match(run.output, /targets of trigger:\n +Axe: .* as "Backpack\/Axe"\.\n +Boss: the game has no Instance/);
-	assert.match(lastLineOf(run), /every rule was kept; left out: .*2 missing targets$/);
+	assert.match(verdictOf(run), /every rule was kept; left out: .*2 missing targets$/);
 });
 
 test("a pickup whose name ends in Backpack does not mean the copy that a player carries", async () => {
@@ -111,7 +111,7 @@ test("a prompt on an attachment is used from within its range", async () => {
 		end)`,
 		'actions = { ring = function(ann) ann:trigger("Ring") end }',
 	);
-	assert.match(lastLineOf(run), /every rule was kept; reached: 1 prompt$/, run.output);
+	assert.match(verdictOf(run), /every rule was kept; reached: 1 prompt$/, run.output);
 });
 
 test("a prompt with its own handler and the service's counts once, also in a renamed Workspace", async () => {
@@ -136,14 +136,14 @@ test("chat, gamepasses and receipt handlers are listed until an action or a prod
 	const idle = await searchGame(PAYING, "");
 	assert.match(idle.output, /2 of 2 events with a handler:\n +Chatted, PromptGamePassPurchaseFinished\n/);
 	assert.match(idle.output, /receipt handlers.*"products".*\n +BindReceiptHandler for 2, ProcessReceipt\n/);
-	assert.match(lastLineOf(idle), /; left out: 2 events, 2 receipt handlers$/);
+	assert.match(verdictOf(idle), /; left out: 2 events, 2 receipt handlers$/);
 	const busy = await searchGame(
 		PAYING,
 		`products = { 1, 2 }, actions = {
 			pay = function(ann) ann:trigger("Chatted", "/code") ann:trigger("PromptGamePassPurchaseFinished", 7) end,
 		}`,
 	);
-	assert.match(lastLineOf(busy), /every rule was kept; reached: 2 events, 2 receipt handlers$/, busy.output);
+	assert.match(verdictOf(busy), /every rule was kept; reached: 2 events, 2 receipt handlers$/, busy.output);
 	const wrong = await searchGame(PAYING, 'actions = { chat = function(ann) ann:trigger("Chatted") end }', "--whole");
 	assert.match(wrong.output, /trigger\("Chatted", …\) needs the message, a string/);
 });

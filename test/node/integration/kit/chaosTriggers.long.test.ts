@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
-import { lastLineOf, searchGame } from "./chaosGames.ts";
+import { searchGame } from "./chaosGames.ts";
 
 await makeTestPlace();
 
@@ -86,13 +86,14 @@ test("a bought gamepass is owned on every server, and rules know that", async ()
 	assert.match((await searchGame(main, rule("not seen[id]"))).output, /^Broken: owners/m);
 });
 
-test("--require-targets fails a search only for a name that no game has found", async () => {
+test("a target that no game has found fails the search, unless it is expected or one seed is replayed", async () => {
 	const main = 'make("ProximityPrompt", "Claim", make("Part", "Chest", workspace)).Triggered:Connect(function() end)';
-	const search = (name: string, ...flags: ReadonlyArray<string>) =>
-		searchGame(main, `actions = { open = function(ann) ann:trigger("Chest/${name}") end }`, ...flags);
-	assert.equal((await search("Open", "--strict")).code, 0);
-	assert.equal((await search("Claim", "--require-targets")).code, 0);
-	const renamed = await search("Open", "--require-targets");
+	const opens = (name: string): string => `actions = { open = function(ann) ann:trigger("Chest/${name}") end }`;
+	assert.equal((await searchGame(main, opens("Claim"), "--require-targets")).code, 0);
+	const renamed = await searchGame(main, opens("Open"));
 	assert.equal(renamed.code, 1);
-	assert.match(lastLineOf(renamed), /fails, because of --require-targets/);
+	assert.match(renamed.output, /^Broken: the module "chaos" names only targets.*\n +Chest\/Open\n/);
+	assert.doesNotMatch(renamed.output, /every rule was kept/);
+	assert.equal((await searchGame(main, `${opens("Open")}, expectedErrors = { "Chest/Open" }`)).code, 0);
+	assert.equal((await searchGame(main, opens("Open"), "--seed", "2")).code, 0);
 });

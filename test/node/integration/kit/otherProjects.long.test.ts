@@ -37,11 +37,7 @@ return function()
 		cloud:wait(10)
 		expect(cloud:store("Visits"):get("all")).to.equal("new old ")
 	end)
-	it("goes on with mistyped options", function()
-		local cloud = Cloud.new({ sede = 2, switches = { cacheMising = true } })
-		for _ = 1, 2 do cloud:startServer({ projekt = "live" }) end
-		cloud:addFault({ service = "DataStore", effect = "delay", keys = "a" })
-	end)
+	it("mistypes an option", function() Cloud.new():startServer({ projekt = "live" }) end)
 	it("takes a place for a project", function() Cloud.new():startServer({ project = "map.rbxlx" }) end)
 	it("throws in the old version", function() Cloud.new():startServer({ project = "live" }):join(1, "Boom") end)
 	it("throws in the new version", function() Cloud.new():startServer():join(1, "Boom") end)
@@ -54,10 +50,9 @@ const SAYS = [
 	/\/next\/main\.server\.luau:2: thrown by new/,
 	/No server can start from "gone\.project\.json"\. There is no Rojo project/,
 	/No server can start from "broken\.project\.json"\.[^✖]*Map/,
-	/update\.spec\.luau:\d+: startServer ignores "projekt"\. Check the spelling\. Its options are .*project.*\n(?![^]*projekt)/,
-	/spec\.luau:\d+: Cloud ignores "sede"[^]*switches ignores "cacheMising"[^]*addFault ignores "keys"/,
+	/startServer has no option "projekt"\. Did you mean "project"\?\n.*update\.spec\.luau:\d+/,
 	/No server can start from "map\.rbxlx"\. .*is a saved place.*option "place"/,
-	/3 passed, 5 failed/,
+	/2 passed, 6 failed/,
 ];
 
 test("a spec starts servers from other projects than its own", async () => {
