@@ -80,5 +80,5 @@ export async function playTradeWindow({ title, project }: TradeWindow, games: nu
 	const trades = /Trades that Baton committed +([1-9]\d*)/.exec(output)?.[1];
 	if (code !== 0 || trades === undefined)
 		throw new StepFailure(`${WINDOW_PAGE} (${title}) breaks a rule or commits no trade`, output);
-	return `${WINDOW_PAGE} (${title}): ${trades} trades in ${output.trim().split("\n").at(-1)}`;
+	return `${WINDOW_PAGE} (${title}): ${trades} trades in ${output.split("\n")[0]}`;
 }

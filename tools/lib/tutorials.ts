@@ -63,7 +63,7 @@ export async function checkTutorials({ games, compares = false, onResult }: Tuto
 				const failure = `the tutorial game on ${tutorial.title} breaks a rule`;
 				throw new StepFailure(failure, `${failure}:\n${output}`);
 			}
-			onResult(`${tutorial.title}: ${output.trim().split("\n").at(-1)}`);
+			onResult(`${tutorial.title}: ${output.split("\n")[0]}`);
 		}
 		if (!compares) return;
 		for (const tutorial of TUTORIALS) projectOf(tutorial, "gifts.luau", folder, model);

@@ -80,5 +80,5 @@ export async function findBugs(filter: string, measurement: Measurement): Promis
 export async function checkCorrectGame(measurement: Measurement): Promise<void> {
 	const { code, output } = await search("correct", [], CORRECT_GAMES, measurement);
 	if (code !== 0) throw new StepFailure("The correct game breaks a rule.", output);
-	measurement.print(`\nThe correct game:\n${output.slice(output.search(/^Action /m)).trim()}`);
+	measurement.print(`\nThe correct game:\n${output.replace(/^Warned in [^]*/m, "").trim()}`);
 }
