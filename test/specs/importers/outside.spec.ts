@@ -20,11 +20,11 @@ export = () => {
 				simulate({ seed: 5 }, (world) => {
 					const old = open(world);
 					const office = new Office(world);
-					office.ask((desk) => desk.send(USER, "grant", 20, "order 1")).unwrap();
+					office.ask((desk) => desk.send(USER, "grant", 20, "order 1", true)).unwrap();
 					causeOf(old.join(USER));
 					world.wait(60);
-					office.ask((desk) => desk.send(USER, "grant", 300, "order 2")).unwrap();
-					office.ask((desk) => desk.send(USER, "grant", 20, "order 1")).unwrap();
+					office.ask((desk) => desk.send(USER, "grant", 300, "order 2", true)).unwrap();
+					office.ask((desk) => desk.send(USER, "grant", 20, "order 1", true)).unwrap();
 					causeOf(old.join(USER));
 					const post = new Post(world, { driver: { importLegacy: FORMATS[name] } });
 					same(post.join().profile.data.coins, 320, "coins");
