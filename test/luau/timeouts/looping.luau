@@ -9,6 +9,8 @@ function looping.newCloud()
 	local cloud = Kit.Cloud.new()
 	cloud:expectError(STOPPED)
 	cloud:expectError("a script timeout interrupted this call")
+	-- Each of these warnings blames the loop, which the specs cause on purpose.
+	cloud:expectWarning("script timeout")
 	return cloud
 end
 
