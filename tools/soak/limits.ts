@@ -27,6 +27,7 @@ interface Cache {
 export const CACHES: ReadonlyArray<Cache> = [
 	{ site: "receipts: src/util/recentSet", entries: 500, holds: "the newest purchases of onGranted" },
 	{ site: "warnings: src/util/recentSet", entries: 1050, holds: "1,000 topics of message_failed, and a few others" },
+	{ site: "peerHeartbeats: src/util/recentSet", entries: 100, holds: "the newest servers that were proved crashed" },
 	{ site: "src/driver/releaseRequests ended", entries: 500, holds: "the newest ended locks" },
 	{ site: "src/data/check/nameSizes names", entries: 2000, holds: "1,000 field names for each of two drivers" },
 	{ site: "src/handoff/publishPace times", entries: 1050, holds: "1,000 past publishes, and the last minute's" },
