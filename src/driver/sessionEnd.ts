@@ -33,7 +33,7 @@ export const SESSION_END_MESSAGES: Readonly<Record<SessionEndReason, string>> = 
 	restored: "Your data was restored to an earlier state. Please rejoin.",
 	erased: "Your data was erased.",
 	handed_over: "You joined another server.",
-	maintenance: "Your data is being updated. Please rejoin in a minute.",
+	maintenance: "Your data is being updated. Please rejoin.",
 	transaction_unfinished: "Your trade is being finished. Please rejoin.",
 };
 

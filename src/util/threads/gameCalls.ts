@@ -3,9 +3,10 @@ import { perPlatform } from "../perPlatform";
 import { SHUTDOWN } from "../timing";
 import { deferWithFallback } from "./defer";
 
-/** The fix in warnings of an edit or send that came too late in a shutdown. */
+/** The fix in warnings of an edit or send that came too late in a shutdown. The caller may be an ordinary loop. */
 export const SHUTDOWN_CURE =
-	"In BindToClose, wait for nothing but Baton's loads, reads, sends, saves and commits, and finish within 10 s";
+	"If a loop made this call, end it once profile.active is false. If your own shutdown code did, let that wait for " +
+	"nothing but Baton's loads, reads, sends, saves and commits, and finish within 10 s";
 
 /** A faster load or read made no request. It does not count, since a game may make one in every frame. */
 const CACHED_SECONDS = 0.005;

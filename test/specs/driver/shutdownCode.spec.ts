@@ -376,8 +376,20 @@ export = () => {
 				arena.guild.increment("coins", 1);
 			});
 			const { warnings } = arena.players.server;
-			expectText(warnings[0], `the shutdown has closed "${ISLAND}"`, "BindToClose", "[edit_rejected]");
-			expectText(warnings[1], `the shutdown has closed "${GUILD}"`, "BindToClose", "[edit_rejected]");
+			expectText(warnings[0], `the shutdown has closed "${ISLAND}"`, "shutdown code", "[edit_rejected]");
+			expectText(warnings[1], `the shutdown has closed "${GUILD}"`, "shutdown code", "[edit_rejected]");
+		});
+	});
+
+	it("a loop that edits after a shutdown is told to stop, and not to fix a BindToClose", () => {
+		inArena((arena) => {
+			const { server } = arena.players;
+			server.spawn(() => {
+				while (arena.island.increment("coins", 1).success) arena.wait(0.1);
+			});
+			arena.close();
+			expectText(server.warnings[0], "If a loop made this call, end it once profile.active is false");
+			expect(server.warnings[0].find("BindToClose")[0]).to.equal(undefined);
 		});
 	});
 

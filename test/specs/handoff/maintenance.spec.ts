@@ -3,7 +3,7 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { same } from "../assertions";
 import { Game, KEY, play, SETTLE_SECONDS, USER } from "../game";
 
-const TEXT = "Your data is being updated. Please rejoin in a minute.";
+const TEXT = "Your data is being updated. Please rejoin.";
 
 export = () => {
 	describe("when a tool on another server requests an online player's record", () => {
