@@ -4,7 +4,7 @@ import { addColonHints } from "../cloud/colonHints";
 import { World } from "../cloud/world";
 import { Calm, DataSource, Purchase, StoredData } from "./chaos";
 import { isInternal } from "./internalNames";
-import { dataIn, isRecord, show, textOf } from "./stored";
+import { dataIn, isRecordWithoutData, show, textOf } from "./stored";
 import { Users } from "./users";
 
 /** A DataStore that a rule has read. */
@@ -38,7 +38,7 @@ export class CalmGame implements Calm {
 				if (typeIs(source, "string")) {
 					const value = store.get(key);
 					// A record that has only messages belongs to somebody who has never played.
-					if (!isRecord(value) || value.Data !== undefined)
+					if (!isRecordWithoutData(value))
 						found.push({ key: scope === "global" ? key : `${scope}/${key}`, data: dataIn(value) });
 					continue;
 				}

@@ -13,6 +13,7 @@ const PLACES = new Map([
 	[PRESENCE, "Baton's heartbeat"],
 	[MARKERS, "Baton's transaction marker"],
 	[ROSTER, "Baton's list of servers"],
+	["CKProbe", "Baton's test of the DataStore"],
 	["CKRequests", "Baton's handoff"],
 	["CKLines", "Baton's queue for a key"],
 	["CKStock", "Baton's count of a stock"],

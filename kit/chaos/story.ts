@@ -3,7 +3,7 @@ import { StoredVersion } from "../cloud/datastore/key-history";
 import { KickNote } from "../cloud/players";
 import { World } from "../cloud/world";
 import { isInternal, isOfCommit } from "./internalNames";
-import { changesOf, dataIn, isRecord } from "./stored";
+import { changesOf, dataIn, isRecordWithoutData } from "./stored";
 
 interface StoredLine extends Moment {
 	readonly place: string;
@@ -101,8 +101,7 @@ export class Story {
 		const lines = new Array<Line>();
 		for (const { at, order, place, version } of this.stored) {
 			const { value } = version.packed;
-			// Such a record holds only a lock or messages so far.
-			if (isRecord(value) && value.Data === undefined) continue;
+			if (isRecordWithoutData(value)) continue;
 			const after = dataIn(value);
 			const changes = changesOf(data.get(place), after);
 			data.set(place, after);

@@ -16,11 +16,12 @@ const LUAU = `return {
 			local seen = {}
 			for _, stored in calm:all("PlayerData") do
 				for _, item in stored.data.items or {} do
-					local id = if type(item) == "table" then item.id else item
-					if seen[id] then
-						return tostring(id)
+					if type(item) == "table" and item.id then
+						if seen[item.id] then
+							return tostring(item.id)
+						end
+						seen[item.id] = true
 					end
-					seen[id] = true
 				end
 			end
 		end,

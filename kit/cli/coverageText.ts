@@ -125,7 +125,7 @@ export function unknownNamesText(coverage: SearchCoverage): string {
 	return [
 		'Broken: the module "chaos" names only targets and stores that the game has',
 		...listLines(names, "    ", false),
-		"    Correct each name. If it may be missing from every game, add it to expectedErrors.",
+		'    Correct each name. If every game may lack it, add "missing " and the name to expectedErrors.',
 	].join("\n");
 }
 

@@ -73,10 +73,13 @@ export class SearchCoverage {
 		return [...byPath.values()];
 	}
 
-	/** The targets and stores that no game had, and that `expectedErrors` does not allow. */
+	/**
+	 * The targets and stores that no game had, and that `expectedErrors` does not allow. The word "missing" lets an
+	 * entry allow a name without allowing every error that mentions it.
+	 */
 	public unknownNames(): Array<string> {
 		const names = [...this.targets.missing(), ...this.stores.missing()].map(({ name }) => name);
-		return names.filter((name) => !this.expected.some((part) => name.includes(part)));
+		return names.filter((name) => !this.expected.some((part) => `missing ${name}`.includes(part)));
 	}
 
 	public refusals(): Array<Refusal> {

@@ -108,11 +108,11 @@ test("a misspelled option or value is rejected", async () => {
 	assert.match(await play("exploiters = 3", "7", ""), /exploiters is a number\. Set it to true or false/);
 });
 
-test("the module that the command suggests finds a repeated id", async () => {
+test("the module that the command suggests finds a repeated id, and allows two items of one kind", async () => {
 	const folder = writeGame(tempFolder(), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
 		"src/main.server.luau": `Instance.new("RemoteEvent", game.ReplicatedStorage).Name = "Give"
-			local data = { coins = 0, items = { "Rex", { id = "Rex" } } }
+			local data = { coins = 0, items = { "Sword", "Sword", { id = "Rex" }, { id = "Rex" } } }
 			game:GetService("DataStoreService"):GetDataStore("PlayerData"):SetAsync("Player_1", data)`,
 	});
 	const { output } = await runKitSources("chaos", folder);

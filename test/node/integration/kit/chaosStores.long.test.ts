@@ -72,6 +72,26 @@ test("a rule that reads a store which no server opens fails the search, unless t
 	const { code, output } = await search(driverWith(""), reads('"Dta"'));
 	assert.equal(code, 1, output);
 	assert.match(output, /^Broken: the module "chaos" names only[^]*Dta: no server opened it\. Did you mean "Data"\?/);
-	assert.equal((await search(driverWith(""), `${reads('"Dta"')}, expectedErrors = { "Dta" }`)).code, 0);
+	assert.equal((await search(driverWith(""), `${reads('"Dta"')}, expectedErrors = { "missing Dta" }`)).code, 0);
 	assert.match((await search(driverWith(""), reads("{ Name = 1 }"))).output, /takes a driver or a store's name/);
+});
+
+test("a rule gets a game's own value that has a field Meta, and no record without data", async () => {
+	const game = driverWith(
+		"",
+		`driver:attach()
+		task.spawn(function()
+			local store = game:GetService("DataStoreService"):GetDataStore("Own")
+			store:SetAsync("Waiting", { Meta = { Turn = 0, Migrations = {} } })
+			store:SetAsync("Bank", { coins = -5, Meta = { version = 1 } })
+		end)`,
+	);
+	const { output } = await search(
+		game,
+		`rules = { debt = function(calm)
+			local banks = calm:all("Own")
+			return if #banks > 0 then \`{banks[1].data.coins} coins in {#banks} bank\` else nil
+		end }`,
+	);
+	assert.match(output, /-5 coins in 1 bank/);
 });
