@@ -122,6 +122,7 @@ export interface EconomyPlan {
 	readonly shards?: number;
 	/** Default: the workload `petsCalm`. */
 	readonly profiles?: "pets" | "standIns";
-	readonly goal: { readonly p95Seconds: number; readonly perSecond?: number };
+	/** `failed` is the most requests that may fail. Default: 0. */
+	readonly goal: { readonly p95Seconds: number; readonly perSecond?: number; readonly failed?: number };
 	readonly seed: number;
 }

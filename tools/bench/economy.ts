@@ -28,7 +28,8 @@ const drop = (
 const ROWS: ReadonlyArray<Row> = [
 	{ ...bank(10, 1, 0, { p95Seconds: 5, perSecond: 3 }), title: "Bank, 10 × 1, no pause, near", speed: "near" },
 	bank(10, 1, 0, { p95Seconds: 15, perSecond: 2.2 }),
-	bank(50, 1, 0, { p95Seconds: 30, perSecond: 3 }),
+	// The key is saturated, so a few requests fail on most seeds. This limit is 1 % of them.
+	bank(50, 1, 0, { p95Seconds: 30, perSecond: 3, failed: 7 }),
 	bank(50, 1, 30, { p95Seconds: 5 }),
 	bank(50, 10, 30, { p95Seconds: 25, perSecond: 15 }),
 	drop(10, 10, 1, 6),
