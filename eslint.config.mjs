@@ -60,7 +60,6 @@ export default tseslint.config(
 			"**/node_modules/**",
 			"docs/.vitepress/cache",
 			"docs/.vitepress/dist",
-			"docs/api",
 		],
 	},
 	{ linterOptions: { reportUnusedDisableDirectives: "error" } },

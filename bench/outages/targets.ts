@@ -21,7 +21,7 @@ const TIMEOUT_SECONDS = 12;
 /** The write quota is shared by all servers. In a smaller sample than this, one random trade would dominate the rate. */
 const LEAST_PLAYER_SECONDS = 300;
 
-/** What Baton promises for a case. The exceptions in `docs/outages.md` only have to keep granted purchases. */
+/** What Baton promises for a case. The exceptions in `docs/exceptions.md` only have to keep granted purchases. */
 export function targetsOf({ trouble, event, troubleSeconds, players, pace }: OutageCase, isDropIn: boolean): Targets {
 	const expiry = EXPIRY_SECONDS[isDropIn ? "dropIn" : "driver"];
 	const writes = players * troubleSeconds >= LEAST_PLAYER_SECONDS ? 12 : undefined;

@@ -1,5 +1,6 @@
 import { defineConfig } from "vitepress";
 import { PAGES } from "../../tools/docs/referenceEntries.ts";
+import { SITE_SOURCE } from "../../tools/docs/sitePages.ts";
 import { groupCode } from "./codeGroups.mts";
 import { writeLlmsText } from "./llms.ts";
 import { SEARCH } from "./search.ts";
@@ -22,10 +23,9 @@ const MANUAL = [
 		text: "One player",
 		collapsed: true,
 		items: [
-			{ text: "Replication", link: "/replication" },
 			{ text: "Edits in depth", link: "/edits-in-depth" },
-			{ text: "Values and validation", link: "/values" },
 			{ text: "Sessions and teleports", link: "/sessions" },
+			{ text: "Replication and leaderboards", link: "/replication" },
 			{ text: "Recipes", link: "/recipes" },
 		],
 	},
@@ -33,23 +33,19 @@ const MANUAL = [
 		text: "Many players",
 		collapsed: true,
 		items: [
-			{ text: "Which one to use", link: "/which-one-to-use" },
-			{ text: "A trade window", link: "/trade-window" },
-			{ text: "Messages", link: "/messages" },
 			{ text: "Transactions", link: "/transactions" },
-			{ text: "Edits during a trade", link: "/edits-during-a-trade" },
-			{ text: "Lockless profiles", link: "/lockless" },
-			{ text: "Escrows and limited items", link: "/escrow" },
-			{ text: "Leaderboards", link: "/leaderboards" },
+			{ text: "Messages", link: "/messages" },
+			{ text: "Guilds and limited items", link: "/shared-keys" },
 		],
 	},
 	{
 		text: "Test",
 		collapsed: true,
 		items: [
-			{ text: "The test place", link: "/test-place" },
-			{ text: "Testing your game", link: "/testing" },
+			{ text: "Unit testing", link: "/testing" },
 			{ text: "Chaos testing", link: "/chaos" },
+			{ text: "The kit", link: "/kit/" },
+			{ text: "More on chaos", link: "/kit/chaos" },
 		],
 	},
 	{
@@ -57,25 +53,30 @@ const MANUAL = [
 		collapsed: true,
 		items: [
 			{ text: "From ProfileStore", link: "/from-profilestore" },
-			{ text: "From the drop-in to a driver", link: "/from-the-drop-in" },
-			{ text: "Wrappers and type names", link: "/wrappers" },
 			{ text: "Importing", link: "/importing" },
-			{ text: "Reflex, Charm and Promises", link: "/state-stores" },
 		],
 	},
 	{
 		text: "Operate",
 		collapsed: true,
 		items: [
-			{ text: "Outages", link: "/outages" },
+			{ text: "Outages and monitoring", link: "/outages" },
 			{ text: "Exceptions", link: "/exceptions" },
-			{ text: "Monitoring", link: "/monitoring" },
 			{ text: "Support and GDPR", link: "/support" },
-			{ text: "Admin CLI", link: "/admin-cli" },
-			{ text: "Bulk changes", link: "/bulk-changes" },
-			{ text: "Incidents", link: "/incidents" },
-			{ text: "Backends", link: "/backends" },
-			{ text: "The record server", link: "/record-server" },
+			{ text: "Admin CLI", link: "/server/admin-cli" },
+			{ text: "The record server", link: "/server/record-server" },
+		],
+	},
+	{
+		text: "Examples",
+		collapsed: true,
+		items: [
+			{ text: "The test place", link: "/example/" },
+			{ text: "A trade window", link: "/example/trade-window/" },
+			{ text: "More recipes", link: "/example/recipes" },
+			{ text: "Reflex, Charm and Promises", link: "/example/state-stores" },
+			{ text: "Wrappers and type names", link: "/example/wrappers" },
+			{ text: "Import formats", link: "/example/import-formats" },
 		],
 	},
 	{
@@ -83,11 +84,9 @@ const MANUAL = [
 		collapsed: true,
 		items: [
 			{ text: "Reference", link: "/reference" },
-			{ text: "Quotas and sizes", link: "/quotas" },
+			{ text: "Quotas and costs", link: "/quotas" },
 			{ text: "Troubleshooting", link: "/troubleshooting" },
 			{ text: "Warnings", link: "/warnings" },
-			{ text: "Benchmarks", link: "/benchmarks" },
-			{ text: "Glossary", link: "/glossary" },
 			{ text: "Upgrading", link: "/upgrading" },
 			{ text: "Changelog", link: "/changelog" },
 		],
@@ -123,9 +122,6 @@ const INTERNALS = [
 			{ text: "The escrow protocol", link: "/internals/escrow-protocol" },
 			{ text: "Shared records", link: "/internals/shared-records" },
 			{ text: "Failure bounds", link: "/internals/bounds" },
-			{ text: "Edge cases of edits", link: "/internals/edits" },
-			{ text: "Edge cases of the tools", link: "/internals/tools" },
-			{ text: "Import formats", link: "/internals/imports" },
 			{ text: "Stored formats", link: "/internals/stored-formats" },
 			{ text: "Testing Baton", link: "/internals/testing" },
 			{ text: "The random search", link: "/internals/search" },
@@ -146,6 +142,7 @@ export default defineConfig({
 	title: "Baton",
 	description: "A DataStore library for Roblox player data",
 	base: new URL(url, "http://localhost").pathname,
+	srcDir: SITE_SOURCE,
 	lastUpdated: false,
 	markdown: { config: (markdown) => markdown.use(groupCode).use(labelTables) },
 	// GitHub would show front matter as a table, so the pages have none.

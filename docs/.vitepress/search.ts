@@ -47,6 +47,8 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 			if (!term.startsWith("=")) {
 				// Guides rank above generated pages and internals, which repeat the same words many times.
 				if (/\/(api\/|internals\/|reference\/|warnings\.)/.test(address)) return 0.2;
+				// The manual introduces what the examples and the kit's guides continue.
+				if (/\/(example|kit)\//.test(address)) return 0.5;
 				// A page's opening introduces its subject, which sections of other pages only mention.
 				return (fields?.titles as ReadonlyArray<string> | undefined)?.length === 0 ? 1.5 : 1;
 			}

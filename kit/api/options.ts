@@ -38,7 +38,8 @@ export interface GameServerOptions {
 	readonly project?: string;
 	/**
 	 * A saved `.rbxl` or `.rbxlx` to sync the project into, relative to the same folder. `--place` applies only to the
-	 * specs' own project.
+	 * specs' own project. With either, the project wins as it does in `rojo serve`: under a `$path`, the place's other
+	 * instances are kept only with `ignoreUnknownInstances`.
 	 */
 	readonly place?: string;
 	/** The server's `game.PlaceId`, which teleports use to find it. Default: 1. */

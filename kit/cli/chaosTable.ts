@@ -42,11 +42,11 @@ const ROWS: ReadonlyArray<Row> = [
 	["Joins", felt((all) => sum(all.map(({ waits }) => waits.length)))],
 	["  wait for data, average", seconds("waits", mean)],
 	["  wait for data, worst", seconds("waits", most)],
-	["  ended without data", felt((all) => sum(all.map(({ unserved }) => unserved)))],
+	["  ended before the data came", felt((all) => sum(all.map(({ unserved }) => unserved)))],
 	["Kicks", counted(({ kicks }) => kicks)],
 ];
 
-const WITHOUT_DATA_OF = `To count lost progress, waits and half-saved transfers, add dataOf to the module "chaos". See "Chaos testing" in Baton's manual.`;
+const WITHOUT_DATA_OF = `To count lost progress, waits and half-saved transfers, add dataOf to the module "chaos". See "More on chaos" in Baton's manual.`;
 
 function actionRows(tallies: ReadonlyArray<ChaosTally>): Array<Row> {
 	const actionsOf = ({ figures }: ChaosTally): Figures["actions"] => figures.flatMap(({ actions }) => actions);

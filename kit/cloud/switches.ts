@@ -9,8 +9,15 @@ export interface Switches {
 	/** Waits end on frames of 1/60 s (true), or exactly when due. [docs: task] */
 	readonly frames: boolean;
 	/**
-	 * All timers of a frame run before the threads that they defer, an infinite timer fires in the next frame, and
-	 * `task` rejects a thread that it has already scheduled. [engine]
+	 * Gives `task` and signals these rules: [engine]
+	 *
+	 * - The timers that are due in one frame run in the order in which they were set, before any thread that they
+	 *   defer.
+	 * - A timer of infinite or NaN seconds fires in the next frame.
+	 * - `task.spawn`, `task.defer` and `task.delay` throw for a thread that is already deferred, delayed or waiting. So
+	 *   does `task.wait` inside such a thread.
+	 * - `task.spawn` ignores a finished thread, but throws if it also gets arguments.
+	 * - With `deferredSignals`, a `Once` connection ends when its signal fires, and its handler still runs later.
 	 */
 	readonly engineRules: boolean;
 	/** `Workspace.SignalBehavior`: handlers run at the end of the resumption cycle, as in new places. [docs: deferred] */

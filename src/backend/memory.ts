@@ -69,7 +69,9 @@ const recordsOfServer = perPlatform(() => new MemoryRecords());
 
 /**
  * Stores records in this server's memory, for tests. Drivers with the same name and scope on one server see the same
- * records. To share records between emulated servers, pass each the same `shared`. Does not yield.
+ * records. To share records between emulated servers, pass each the same `shared`. Drivers that share one
+ * `MemoryRecords` then act as successive servers, so close each before you start the next. That can test saving or a
+ * migration without the kit. Does not yield.
  */
 export function memoryBackend(shared?: MemoryRecords): BackendFactory {
 	checkDot(shared, "Baton.memoryBackend");

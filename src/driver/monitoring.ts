@@ -28,6 +28,13 @@ export interface Health {
  * Returns whether `dataStores`, `memoryStore` and `messaging` are `"ok"` or `"failing"` on this server, and in
  * `unprotectedSeconds` how much progress a crash would lose now. Makes no request, and does not yield. `platform` is
  * for tests.
+ *
+ * A status changes only when Baton uses that service, which for DataStores can take a few minutes on a quiet server.
+ *
+ * `unprotectedSeconds` is normally under 5, but reaches the save interval for lockless profiles, with `tails: false`,
+ * and in Studio. It assumes that the log stays readable, and that each unanswered write had the worst outcome. On a
+ * drop-in, a change counts from the scan that finds it, usually within 3 s. A profile with an `OnSave` listener is
+ * scanned only when it saves, so it can report 0 while a crash would lose minutes.
  */
 export function health(platform?: Platform): Health {
 	checkDot(platform, "Baton.health");
@@ -88,13 +95,29 @@ function checkHandler(handler: unknown): void {
 
 /**
  * Fires with `{ code, severity, message, store?, key? }` for each warning of all drivers and drop-in stores, later in
- * the same frame. Each handler runs in its own thread, and may yield.
+ * the same frame. Each handler runs in its own thread, and may yield. Of the warnings that are logged only once, a
+ * server remembers 1,000 of each code, so an older one can be logged again.
  */
 export const onWarning: BatonSignal<[warning: BatonWarning]> = new ServerSignal(warningSignalOf);
 
 /**
- * Fires for each metric of all drivers and drop-in stores, later in the same frame. The page "Monitoring" of the manual
- * lists the names. Each handler runs in its own thread, and may yield.
+ * Fires for each metric of all drivers and drop-in stores, later in the same frame. Each handler runs in its own
+ * thread, and may yield. The value is in seconds for `*.seconds` and `escrow.overloaded`, and otherwise 1. Every metric
+ * has the tag `store`, and some have more:
+ *
+ * - `join.seconds`, including a drop-in's loads. `outcome`: `joined`, or the error type.
+ * - `trade.seconds`, `transaction.seconds`. `outcome`: `committed`, `cancelled`, the error type, or the `problem` of
+ *   `TradeAsync`.
+ * - `purchase.seconds`. `outcome`: `granted`, `threw`, or the error type.
+ * - `load.retried`. `type`: the error's.
+ * - `lock.acquired`, `lock.released`, `lock.adopted`, `lock.lost`, `flush.seconds`, `edits.dropped`.
+ * - `lock.taken`. `verdict`: `stale`, `stopped`, `givenUp`, or `orphan` (this server's own).
+ * - `tails.uncovered`, when the log cannot protect changes. `cause`: see "Failure bounds" in the manual.
+ * - `save.seconds`. `kind`: `save`, `touch` (lock renewal), `release` or `releaseOnly`.
+ * - `save.failed`, for each attempt. `kind` (also `flush`) and `type`.
+ * - `save.failing`, after the first retries. `kind`.
+ * - `escrow.seconds`, for each `run` that took a payment. `outcome`: `committed`, `refused`, or the error type.
+ * - `escrow.overloaded`, a long wait for a shared key.
  */
 export const onMetric: BatonSignal<[name: string, value: number, tags: Readonly<Record<string, string>>]> =
 	new ServerSignal(metricSignalOf);

@@ -29,10 +29,16 @@ export interface Trader {
 }
 
 /**
- * The reason why `TradeAsync` did not store its change. The tables are rolled back, except after `unfinished`, which
- * means that a lock was lost or the server closed. The changed profiles' sessions have then ended, and their next loads
- * find all of the change or none. `unstorable` also means that the function removed a field that `Reconcile` would
- * restore.
+ * The reason why `TradeAsync` did not store its change. The tables are rolled back, except after `unfinished`.
+ *
+ * - `cancelled`: the function returned false, or nothing too early.
+ * - `busy`: a profile is in another trade or keeps cancelling, or the server or DataStore is slow. Try again.
+ * - `ended`: a session has ended.
+ * - `too_large`: a record would exceed its size limit, or too many messages wait with the sender.
+ * - `unstorable`: the function added or sent a value that cannot be saved, or removed a field that `Reconcile` would
+ *   restore. A warning names it.
+ * - `unfinished`: a lock was lost, a store was denied, or the server closed after the tables changed. The changed
+ *   profiles' sessions have ended, and their next loads find all of the change or none.
  */
 export type TradeProblem = "cancelled" | "busy" | "ended" | "too_large" | "unstorable" | "unfinished";
 
@@ -133,19 +139,24 @@ export interface StoreOfProfiles<T extends object, Metadata = object> {
 	 * if the server crashes. The profiles may belong to different stores.
 	 *
 	 * `change` must not yield. On a congested server it may run half a minute after the call, so it must check every
-	 * condition itself. If it throws or returns false, the tables are rolled back. Yields until the trade is stored, even
-	 * through an outage. Rethrows an error of `change`. Returns true on success, and otherwise false and a
-	 * {@link TradeProblem}. After `"unfinished"` the tables stay changed, and the sessions have ended.
+	 * condition itself. If it throws or returns false, the tables are rolled back. Yields until the trade is stored,
+	 * even through an outage. Rethrows an error of `change`. If it returns nothing, it commits only if it has changed
+	 * two profiles or its only one, or has sent a message. The value of `GlobalUpdateProfileAsync` counts as nothing.
+	 * Returns true on success, and otherwise false and a {@link TradeProblem}. After `"unfinished"` the tables stay
+	 * changed, and the sessions have ended.
 	 *
 	 * A 400 KB profile has the write quota to trade twice a minute, and a 1 MB profile once. Each call scans all
 	 * profiles, even if it cancels, and so does a driver's trade or transaction. If a profile's calls keep being
 	 * cancelled or rejected, its next one waits, so that they use about a tenth of the server's time. Further calls
 	 * return `"busy"` meanwhile. The first three never wait, and players who keep cancelling do not delay a partner's
-	 * trades with others.
+	 * trades with others. So always list the profile of the player who asked for the trade, and the delay falls on
+	 * them. Check that both players are still here before the call, because in Luau `{ seller, nil }` is an array of
+	 * one.
 	 *
 	 * If `change` sends a message to a record that is full or failing, the message waits with the first listed profile.
 	 * With three waiting, that profile's next such trade returns `"too_large"`. ProfileStore's API keeps only a
-	 * recipient's newest 1,000 messages (`MAX_MESSAGE_QUEUE`), so older gifts are lost.
+	 * recipient's newest 1,000 messages (`MAX_MESSAGE_QUEUE`), so older gifts are lost. Inside `change`, the handler of
+	 * `GlobalUpdateProfileAsync` can only add updates.
 	 */
 	TradeAsync(
 		profiles: ReadonlyArray<Trader>,

@@ -29,6 +29,9 @@ export type EscrowOutcome<Answer> =
  * The steps of an escrow request. Each edits its first argument in place. A step may run again or on another server, so
  * it must not yield or use anything except its arguments. An order and an answer can each hold up to 4 KB of storable
  * data.
+ *
+ * An escrow needs `give` or `refund`. `take` and `decide` decline by returning false or nothing. One that writes
+ * nothing, and returns another table with all of the data's fields, throws, because that looks like a lost change.
  */
 export interface EscrowDefinition<T, Shared, Input, Order, Answer, Given = unknown, Refunded = unknown> {
 	/** Takes the payment and returns the order. Return nothing or false to cancel without changes. */

@@ -4,9 +4,10 @@ import { checkedIds } from "./importLegacy";
 /** Options of `fromProfileStore`, `fromLapis` and `fromDataStore2`. */
 export interface LegacyOptions {
 	/**
-	 * Seconds after a record's last write at which Baton takes the old library's lock. It must exceed the longest time
-	 * between that library's saves (450 s for ProfileStore, 300 s for Lapis), or a running server may lose unsaved
-	 * changes. Default: 630 for ProfileStore, 1800 for Lapis.
+	 * Seconds after a record's last write, which includes ProfileStore's messages and load attempts, at which Baton
+	 * takes the old library's lock. It must exceed the longest time between that library's saves (450 s for
+	 * ProfileStore, 300 s for Lapis), or a running server may lose unsaved changes. Default: 630 for ProfileStore, 1800
+	 * for Lapis.
 	 */
 	readonly deadAfterSeconds?: number;
 	/**

@@ -15,7 +15,8 @@ export interface LocklessProfile<T extends object> {
 	readonly key: string;
 	/**
 	 * The data that this server last read, with its queued updates applied. It is frozen; change it with `update` or
-	 * `edit`. Undefined before the first `fetch` or flush. Other servers may have changed the record since.
+	 * `edit`. Undefined before the first `fetch` or flush. Other servers may have changed the record since. Their
+	 * writes, and this server's escrows, show only after the next `fetch` or flush.
 	 */
 	readonly data?: DeepReadonly<T>;
 	/** True until `close` is called. */
@@ -60,12 +61,14 @@ export interface LocklessProfile<T extends object> {
 	 * Queues a change for the next flush. Does not yield.
 	 *
 	 * `change` receives the data and returns the new data. It runs again whenever another server has changed the
-	 * record, so it must not yield or use anything except its argument.
+	 * record, so it must not yield or use anything except its argument. Its change is still never saved twice, even if
+	 * a write is retried. Add up a loop's amounts and make one update, because undoing hundreds for a cancelled trade
+	 * can freeze the server.
 	 *
-	 * If the data has been fetched, `change` also runs immediately: `update` rethrows its errors and rejects invalid
-	 * data. An update can still become invalid when it is applied to newer data. Baton then drops it with a warning,
-	 * and `save` returns an error. Throws if called inside the function of another update or a transaction, or if
-	 * `change` changes another profile.
+	 * Until the data has been fetched, an update succeeds unchecked. After that, `change` also runs immediately:
+	 * `update` rethrows its errors and rejects invalid data. An update can still become invalid when it is applied to
+	 * newer data. Baton then drops it with a warning, and `save` returns an error. Throws if called inside the function
+	 * of another update or a transaction, or if `change` changes another profile.
 	 *
 	 * Errors: `invalid_data` (with `path`), `profile_closed`, `unsupported` inside a product's function, and `outdated`
 	 * once this server has found that a newer version of the game has migrated the record.

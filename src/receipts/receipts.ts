@@ -35,7 +35,7 @@ export interface ReceiptOptions {
 	/**
 	 * Called at most once per purchase, in a new thread, after the purchase is saved. May yield. Use it for
 	 * announcements and server-wide bonuses. A crash can skip it and the buyer may have left, so grant the buyer's own
-	 * items in the product's handler.
+	 * items in the product's function. A callback remembers its last 500 purchases for this.
 	 */
 	readonly onGranted?: (player: Player, receipt: ReceiptInfo) => void;
 }
@@ -55,9 +55,16 @@ type OnStored = (player: Player, receipt: ReceiptInfo) => void;
  * the product's function edits, and then reruns the function.
  *
  * It returns `NotProcessedYet` if the player left before the function could run, or another server took the session
- * lock. It does the same if the function is missing, declines, yields, or produces data that cannot be saved. It also
- * does once the DataStore has not responded for about a minute, unless the profile has been edited since. Baton then
- * keeps retrying while the player plays.
+ * lock. It does the same if the function is missing, declines, throws, yields, or produces data that cannot be saved.
+ * It also does once the DataStore has not responded for about a minute, unless the profile has been edited since. Baton
+ * then keeps retrying while the player plays.
+ *
+ * A purchase that edits another profile takes two rounds of writes, and in an outage Baton aborts it and lets Roblox
+ * retry. An edit of a lockless profile is rejected. A product that changes nothing and does not return true warns with
+ * `empty_purchase`.
+ *
+ * A record remembers its last 200 commits, and the newest 20 purchases before those, because Roblox can repeat a
+ * receipt at the next join, however many trades came in between.
  *
  * Set `ProcessReceipt` on every server at startup, after `driver.attach`. A game has only one such callback, so
  * `handlers` must cover every product.

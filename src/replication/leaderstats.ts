@@ -17,7 +17,8 @@ export interface LeaderstatsOptions {
 /**
  * Keeps Roblox's player list up to date. `stats` has a function for each column, which returns a number or a string and
  * must not yield. If one throws, Baton logs a warning and keeps the column's value. An existing value of the same name
- * in the `leaderstats` folder is reused, and an IntValue rounds the number.
+ * in the `leaderstats` folder is reused, and an IntValue rounds the number. Your other values in that folder are kept.
+ * Columns are in alphabetical order, unless you pass `options.order`.
  *
  * Call it before or after `driver.attach`. Does not yield. Throws if an argument is invalid.
  */

@@ -31,7 +31,8 @@ export function replicate<T extends object>(
 ): void;
 /**
  * Sends each client the part of its player's data that `pick` returns: a snapshot, then at most one patch per frame.
- * The client reads it with `replica`.
+ * The client reads it with `replica`. A client that misses a patch requests a new snapshot, and the server responds to
+ * one such request every 5 s.
  *
  * `pick` returns a table of storable values and must not yield. If it throws, Baton logs a warning and the client keeps
  * its current data. NaN and infinity are sent; other values that cannot be stored are omitted with a warning.

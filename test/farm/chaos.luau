@@ -1,4 +1,4 @@
--- Follows "Sources and sinks" in docs/chaos.md: a ledger, one bound for each source, and checks of what leaves no trace.
+-- Follows "Sources and sinks" in kit/chaos.md: a ledger, one bound for each source, and checks of what leaves no trace.
 
 local Farm = require(script.Parent.Farm)
 

@@ -1,6 +1,5 @@
 import type { Bench } from "./cell.ts";
 import type { Limited } from "./limits.ts";
-import { markdownTable } from "./show.ts";
 
 /** A limit of `--cpu`. Times depend on the machine, so only ratios and allocations have one. */
 interface CpuLimit {
@@ -37,12 +36,6 @@ const LIMITS: ReadonlyArray<CpuLimit> = [
 
 const nameOf = (title: string, ratio: CpuLimit["ratio"]): string =>
 	ratio === undefined ? title : `${title}, ${ratio.name}`;
-
-/** Returns the limits as a Markdown table, for the docs. */
-export function cpuLimitsTable(): string {
-	const lines = LIMITS.map(({ row, limit, ratio }) => [nameOf(row, ratio), String(limit)]);
-	return markdownTable([["Baton's figure", "Limit"], ...lines]);
-}
 
 /** Returns the figures of `--cpu` that have a limit. One whose row is missing is NaN, so that it fails. */
 export function cpuFigures({ rows, cells }: Bench): ReadonlyArray<Limited> {

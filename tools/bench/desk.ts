@@ -37,7 +37,7 @@ async function measure(scene: DeskScene, command: (typeof COMMANDS)[number], isS
 	return requests;
 }
 
-/** The admin CLI's table in docs/internals/benchmarks.md. The test place has to be compiled. */
+/** Counts the admin CLI's requests to a local SQLite record server, with 1 KB records. Needs the test place. */
 export async function benchDesk(): Promise<Measured> {
 	const built = fromRoot("build", "server");
 	await buildServer(fromRoot("build", "test"), built);

@@ -69,8 +69,16 @@ export function judgeOddItems(rows: ReadonlyArray<Timed>): Measured {
 	};
 }
 
-/** Times the operations of `bench/growth` at two sizes, its calls beside the last release, and its unusual items. */
-export async function benchGrowth(): Promise<{ growth: Measured; comparison: Measured; oddItems: Measured }> {
+/**
+ * Times the server's own code without request limits, and checks each operation's effect. Returns three tables:
+ *
+ * - The operations of `bench/growth` at a usual size and at ten times that, as the median of five rounds.
+ * - A drop-in's scan of five profiles with 200 pets that it has to convert, such as those with a metatable. It
+ *   alternates with a scan of plain pets for 200 rounds.
+ * - Calls on a profile with 200 or 2,000 pets, on the last release and on the current code. The two alternate for 480
+ *   short rounds, or 128 for a commit, so that a busy machine slows both alike. A commit includes its writes.
+ */
+export async function benchGrowth(): Promise<ReadonlyArray<Measured>> {
 	await requireLastRelease("--growth");
 	const places = [await makeTestPlace()];
 	const folder = fromRoot("tools", "host", "luau");
@@ -96,5 +104,5 @@ export async function benchGrowth(): Promise<{ growth: Measured; comparison: Mea
 			},
 		),
 	);
-	return { growth: judgeGrowth(grown), comparison: judgeComparison(compared), oddItems: judgeOddItems(scanned) };
+	return [judgeGrowth(grown), judgeOddItems(scanned), judgeComparison(compared)];
 }

@@ -18,7 +18,7 @@ export function missesOf({ title, atMost = {}, atLeast = {} }: Column, figures: 
 /** Plays and prints one table. Returns its runs, and whether they met every target. */
 export async function playTable<R>(
 	place: string,
-	{ name, figures, columns }: LoadTable<R>,
+	{ name, isPublished, figures, columns }: LoadTable<R>,
 	{ seed, workers, ...tables }: TradesOptions,
 ): Promise<{ runs: Array<object>; isMet: boolean }> {
 	// Columns can share runs.
@@ -41,7 +41,7 @@ export async function playTable<R>(
 		...rows.map(([row, [title]]) => [title, ...measured.map((each) => String(Number(each[row]!.toFixed(1))))]),
 	]);
 	print(`${table}\n`);
-	writeOrCompare(RESULTS_PAGE, `the ${name} of --load`, table, tables);
+	if (isPublished) writeOrCompare(RESULTS_PAGE, `the ${name} of --load`, table, tables);
 	const misses = columns.flatMap((column, index) => missesOf(column, measured[index]!));
 	for (const miss of misses) note(miss);
 	return { runs, isMet: misses.length === 0 };

@@ -19,6 +19,8 @@ export interface Column {
 /** One table of `npm run bench -- --load`. `R` is the result of one run. */
 export interface LoadTable<R> {
 	readonly name: string;
+	/** Whether the manual has a copy of the table. */
+	readonly isPublished?: true;
 	/** The rows, by the names that targets use. */
 	readonly figures: Readonly<Record<string, readonly [title: string, of: (runs: Array<R & LoadJob>) => number]>>;
 	readonly columns: ReadonlyArray<Column>;
@@ -53,6 +55,10 @@ function waitColumns(title: string, messageShare: number, atMost: Column["atMost
 	}));
 }
 
+/**
+ * The share of calls that wait before their function runs. Every player edits twice a second, and random pairs commit at
+ * random times, unless all players are in a commit. Each share covers 15 minutes at the speed `live`.
+ */
 export const WAITS: LoadTable<WaitResult> = {
 	name: "waiting calls",
 	figures: {
@@ -88,6 +94,14 @@ function crowdJobs(
 
 const SAFE = { splits: 0, failed: 0, closing: 10, unsaved: 0, understated: 4 };
 
+/**
+ * Services are healthy, and half of the runs are at `near`. Every player edits twice a second, there are four transfers
+ * a second, and each pair commits again as soon as its call returns. In a plaza they trade. In a market, a third pay by
+ * message, and with a driver another third pay into a lockless key. Four players are in no pair: one buys every 10 s,
+ * and two trade every 15 s. A visitor hops every 6 s. Profiles are small, but the last two drop-in markets charge each
+ * call 50 and 300 ms, as scans of those sizes take. Times and rates are the worst of any run; rates cover three
+ * minutes.
+ */
 export const CROWDS: LoadTable<CrowdResult> = {
 	name: "crowds",
 	figures: {
@@ -163,6 +177,7 @@ const TROUBLES: ReadonlyArray<Column> = [
 
 export const BROWNOUTS: LoadTable<BrownoutResult> = {
 	name: "brownouts",
+	isPublished: true,
 	figures: {
 		runs: ["Runs", (runs) => runs.length],
 		dupes: ["Runs with a dupe", (runs) => runs.filter((run) => run.dupes > 0).length],
@@ -186,6 +201,10 @@ export const BROWNOUTS: LoadTable<BrownoutResult> = {
 	],
 };
 
+/**
+ * The calm pet game for ten minutes at the speed `near`, on a driver and on the drop-in. Columns give `logStore` and the
+ * number of players, and space is a share of what those players add to the quota.
+ */
 export const QUOTAS: LoadTable<QuotaResult> = {
 	name: "log stores",
 	figures: {

@@ -7,7 +7,7 @@ import type {
 	Trouble,
 } from "../../bench/outages/plan.js";
 import { note, print, step } from "../lib/report.ts";
-import { writeOrCompare } from "./document.ts";
+import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";
 import type { TradesOptions } from "./trades.ts";
 import { type Judged, playJobs } from "./workloads.ts";
@@ -123,7 +123,7 @@ export async function benchOutages(
 	print(
 		`${tableOf(runs, "title")}\n\nWhile MemoryStore is down, Baton makes up to ${writes} DataStore writes per player and minute.`,
 	);
-	writeOrCompare("docs/outages.md", "the table of --outages", tableOf(runs, "summary"), tables);
+	writeOrCompare(RESULTS_PAGE, "the table of --outages", tableOf(runs, "summary"), tables);
 	if (json === true) print(JSON.stringify(runs));
 	return runs.every(({ misses }) => misses.length === 0);
 }

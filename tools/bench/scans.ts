@@ -1,6 +1,6 @@
 import type { CommitCostFigures, ScanFigures } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
-import { RESULTS_PAGE, writeOrCompare, writeTableTo } from "./document.ts";
+import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";
 import type { TradesOptions } from "./trades.ts";
 import { type Judged, playJobs } from "./workloads.ts";
@@ -13,7 +13,15 @@ type Result = { readonly scanned: string; readonly crashes: number; readonly see
 type Cost = { readonly beside: string; readonly isPlaying: boolean; readonly seed: number } & CommitCostFigures &
 	Judged;
 
-/** Times trades on full servers. It uses one worker, since a second would disturb the timing. */
+/**
+ * Times a last look and the frame of a trade's function on full servers, as multiples of a plain scan. A commit scans
+ * all profiles, and compares their tables before and after its function. It copies them too, except for inventories of
+ * flat items that equal the last snapshot, so nested items cost more than this. The figures are medians of 15 rounds,
+ * and vary by up to 0.2 scans between runs. It uses one worker, since a second would disturb the timing.
+ *
+ * For the last column, one player starts 30 cancelled trades a second for a minute, on a clock that advances by the
+ * measured time in each trade's scan. It shows the worst of 0, 1, 2 and 49 partners.
+ */
 async function timeCommits(place: string, seed: number): Promise<{ costs: Array<Cost>; costTable: string }> {
 	const costs: Array<Cost> = [];
 	const jobs = ["pets", "tycoon"].flatMap((beside) =>
@@ -49,7 +57,7 @@ async function timeCommits(place: string, seed: number): Promise<{ costs: Array<
 
 /** Crashes large drop-in servers, times their trades, and prints the tables. Returns whether every goal was met. */
 export async function benchScans(place: string, options: TradesOptions, crashes: number): Promise<boolean> {
-	const { seed, workers, write, json } = options;
+	const { seed, workers, json } = options;
 	const results: Array<Result> = [];
 	const jobs = SERVERS.map((scanned) => ({ scanned, crashes, seed }));
 	await step("crash servers on the drop-in", (progress) =>
@@ -80,7 +88,6 @@ export async function benchScans(place: string, options: TradesOptions, crashes:
 	]);
 	writeOrCompare(RESULTS_PAGE, "the servers of --scans", table, options);
 	const { costs, costTable } = await timeCommits(place, seed);
-	if (write === true) writeTableTo(RESULTS_PAGE, "the trades of --scans", costTable);
 	const all = [...results, ...costs];
 	print(json === true ? JSON.stringify(all) : `${table}\n\n${costTable}\n`);
 	return all.every(({ misses }) => misses.length === 0);

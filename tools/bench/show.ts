@@ -130,10 +130,19 @@ export function benchTable(bench: Bench, columns = 120): string {
 const ONLY_PRINTED =
 	/^(transaction-5|shared-ten|holder-without-handoff|late-request|stuck-autosave|lost-release-response|cpu-stretch|cpu-crowd-(load|update|save|trade)|cpu-edit-.*)$/;
 
-/** The table for the docs: Markdown, as prettier leaves it. */
+/** The tables for the docs, as prettier leaves them. Features that only Baton has get a table of their own. */
 export function benchMarkdown(bench: Bench): string {
 	return tableRows({ ...bench, rows: bench.rows.filter(({ id }) => !ONLY_PRINTED.test(id)) })
-		.map(({ part, lines }) => markdownTable([[part, ...bench.libraries], ...lines]))
+		.flatMap(({ part, lines }) => {
+			// A peer's cell says "no trades", for example, if it lacks the feature.
+			const own = lines.filter((line) => line.slice(2).every((cell) => cell.startsWith("no ")));
+			return [
+				[[part, ...bench.libraries], ...lines.filter((line) => !own.includes(line))],
+				[[part, bench.libraries[0]!], ...own.map((line) => line.slice(0, 2))],
+			];
+		})
+		.filter((lines) => lines.length > 1)
+		.map(markdownTable)
 		.join("\n\n");
 }
 

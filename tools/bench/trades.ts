@@ -1,6 +1,6 @@
 import type { EndFigures, OutageFigures, TradeFigures } from "../../bench/workloads/figures.js";
 import { note, print, step } from "../lib/report.ts";
-import { RESULTS_PAGE, type TableOptions, writeOrCompare, writeTableTo } from "./document.ts";
+import { RESULTS_PAGE, type TableOptions, writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";
 import { type Judged, playJobs } from "./workloads.ts";
 
@@ -57,6 +57,11 @@ function endsTable(results: ReadonlyArray<EndResult>): string {
 	]);
 }
 
+/**
+ * DataStores fail for an hour in mid-trade, with 12 more trades attempted each minute. The trade must commit afterwards,
+ * and the last period may use at most 10 % and 300 KB more memory than the one before. Each figure is the least of ten
+ * samples of the whole VM after garbage collection, and varies by about 260 KB.
+ */
 function outageTable(results: ReadonlyArray<OutageResult>): string {
 	return markdownTable([
 		[
@@ -89,9 +94,6 @@ export async function benchTrades(place: string, { seed, workers, json, ...table
 	const ends = endsTable(results.filter((result) => "ends" in result));
 	const outage = outageTable(results.filter((result) => "grownKb" in result));
 	writeOrCompare(RESULTS_PAGE, "the servers of --trades", servers, tables);
-	writeOrCompare(RESULTS_PAGE, "the ends of --trades", ends, tables);
-	// The size of the heap varies between runs.
-	if (tables.write === true) writeTableTo(RESULTS_PAGE, "the outage of --trades", outage);
 	print(json === true ? JSON.stringify(results) : `${servers}\n\n${ends}\n\n${outage}\n`);
 	return results.every(({ misses }) => misses.length === 0);
 }

@@ -113,10 +113,9 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 		}),
 	);
 
-	const show = (table: string, what: string, page?: string, isUsualSize = true): void => {
+	const show = (table: string, what: string, page?: string): void => {
 		print(`${table}\n`);
-		if (page !== undefined)
-			writeOrCompare(page, what, table, { ...options, compares: options.compares && isUsualSize });
+		if (page !== undefined) writeOrCompare(page, what, table, options);
 	};
 	const games = results.filter((result) => "library" in result);
 	for (const name of LIBRARIES) {
@@ -128,13 +127,7 @@ export async function benchWorkloads(given: Arguments): Promise<boolean> {
 	const headline = headlineTable(games);
 	if (headline !== undefined) show(headline, "the pet game of --workloads", "README.md");
 	const churn = results.find((result) => "servers" in result);
-	if (churn !== undefined)
-		show(
-			churnTable(churn),
-			"the leftovers of --churn",
-			"docs/internals/crashes.md",
-			churn.servers === PUBLISHED.churn,
-		);
+	if (churn !== undefined) print(`${churnTable(churn)}\n`);
 	if (given.json === true) print(JSON.stringify(results));
 	return results.every(({ misses }) => misses.length === 0);
 }

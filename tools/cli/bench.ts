@@ -4,7 +4,7 @@ import { playPaths } from "../bench/paths.ts";
 import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/play.ts";
 import type { Bench } from "../bench/cell.ts";
 import { benchChaosMap } from "../bench/chaosMap.ts";
-import { cpuFigures, cpuLimitsTable } from "../bench/cpuLimits.ts";
+import { cpuFigures } from "../bench/cpuLimits.ts";
 import { benchDesk } from "../bench/desk.ts";
 import { RESULTS_PAGE, writeOrCompare, writeTableTo } from "../bench/document.ts";
 import { benchEconomy } from "../bench/economy.ts";
@@ -24,13 +24,13 @@ npm run bench -- --json    prints the figures as JSON, on the last line
 npm run bench -- --write   writes the tables into the docs; without it, a stale table that is the same on every computer fails
 npm run bench -- --replay  plays only the steps that were timed on Roblox: loads, saves and hops; takes --write
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; fails beyond its limits; takes --write
-npm run bench -- --growth  times operations at ten times their usual size, scans of unusual items, and edits beside the last release; takes --write
-npm run bench -- --map     times a chaos search without a map and with 5,000 instances; takes --write
+npm run bench -- --growth  times operations at ten times their usual size, scans of unusual items, and edits beside the last release
+npm run bench -- --map     times a chaos search without a map and with 5,000 instances
 npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the progress lost
 ${WORKLOADS_USAGE}
-npm run bench -- --desk    counts the admin CLI's requests for 500 players, from a file and by the library; takes --write
-npm run bench -- --server-scale   times listing, erasing and pruning at 20,000 and 200,000 records; takes --write
+npm run bench -- --desk    counts the admin CLI's requests for 500 players, from a file and by the library
+npm run bench -- --server-scale   times listing, erasing and pruning at 20,000 and 200,000 records
 npm run bench -- --server  counts the requests a second that the record server handles; takes --write`;
 
 function readArguments() {
@@ -75,11 +75,9 @@ function checkLimits(figures: ReadonlyArray<Limited>): void {
 	}
 }
 
-/** Prints a table that varies between computers, and checks its limits. `what` names its place in the docs. */
-function report({ lines, figures }: Measured, what: string, write = false): void {
-	const table = markdownTable(lines);
-	if (write) writeTable(what, `${machine()}\n\n${table}`);
-	print(table);
+/** Prints a table that varies between computers, and checks its limits. */
+function report({ lines, figures }: Measured): void {
+	print(`${markdownTable(lines)}\n`);
 	checkLimits(figures);
 }
 
@@ -91,7 +89,6 @@ async function measureCpu(place: string, write = false): Promise<ReadonlyArray<B
 	if (write) {
 		writeTable("the README's game", `${machine()}\n\n${benchMarkdown(busy)}`);
 		writeTable("the CPU time", benchMarkdown(calls));
-		writeTable("the limits of --cpu", cpuLimitsTable());
 	}
 	checkLimits(cpuFigures({ ...calls, cells: [...busy.cells, ...calls.cells] }));
 	return [busy, calls];
@@ -115,23 +112,16 @@ async function main(): Promise<void> {
 		if (!(await benchWorkloads(given))) process.exitCode = 1;
 		return;
 	}
-	if (given["server-scale"] === true)
-		return report(await step("measure large databases", benchServerScale), "the times by size", write);
-	if (server === true)
-		return report(await step("measure the record server", benchRecordServer), "the requests a second", write);
-	if (given.growth === true) {
-		const { growth, comparison, oddItems } = await benchGrowth();
-		report(growth, "the sizes of --growth", write);
-		print("");
-		report(oddItems, "the items of --growth", write);
-		print("");
-		return report(comparison, "the releases of --growth", write);
+	if (given["server-scale"] === true) return report(await step("measure large databases", benchServerScale));
+	if (server === true) {
+		const rates = await step("measure the record server", benchRecordServer);
+		if (write === true) writeTable("the requests a second", `${machine()}\n\n${markdownTable(rates.lines)}`);
+		return report(rates);
 	}
+	if (given.growth === true) return (await benchGrowth()).forEach(report);
 	const place = await makeTestPlace();
-	if (given.map === true)
-		return report(await step("time chaos searches", benchChaosMap), "the times of --map", write);
-	if (given.desk === true)
-		return report(await step("measure the admin CLI", benchDesk), "the admin CLI's requests", write);
+	if (given.map === true) return report(await step("time chaos searches", benchChaosMap));
+	if (given.desk === true) return report(await step("measure the admin CLI", benchDesk));
 	if (paths === true) {
 		for (const { title, files } of await playPaths(place)) {
 			print(`${title}: ${files.length} files\n${files.map((file) => `  ${file}`).join("\n")}\n`);
@@ -153,7 +143,7 @@ async function main(): Promise<void> {
 		playReplay(place, { seed: 1, onProgress, onLog: note }),
 	);
 	const tables = { write, compares: true };
-	writeOrCompare("docs/benchmarks.md", "the replay", benchMarkdown(replay), tables);
+	writeOrCompare(RESULTS_PAGE, "the replay", benchMarkdown(replay), tables);
 	if (json !== true) print(benchTable(replay, process.stdout.columns));
 	if (given.replay === true) {
 		if (json === true) print(benchJson(replay));

@@ -12,7 +12,7 @@ try {
 	if (process.argv[2] === "example") {
 		const place = relative(root, await makeExamplePlace());
 		print(
-			`Open ${place} in Roblox Studio, or publish it: npm run publish-place. docs/test-place.md lists what to try there.`,
+			`Open ${place} in Roblox Studio, or publish it: npm run publish-place. example/README.md lists what to try there.`,
 		);
 	} else if (process.argv[2] === "live") {
 		const place = relative(root, await makeLivePlace());

@@ -18,7 +18,7 @@ try {
 	} else {
 		const version = await step("upload", () => new OpenCloud(target).upload(place, versionType));
 		print(
-			`Place ${target.place} has version ${version} (${versionType}). docs/test-place.md lists what to try there.`,
+			`Place ${target.place} has version ${version} (${versionType}). example/README.md lists what to try there.`,
 		);
 	}
 } catch (error) {

@@ -21,16 +21,23 @@ export const GROWING_PAGE = "docs/getting-started.md";
 /** The page whose first block ends that program. */
 export const GROWN_PAGE = "docs/trades.md";
 
-/** The page whose blocks are files that import each other. `buildTradeWindows` compiles them together. */
-export const WINDOW_PAGE = "docs/trade-window.md";
+/** The folder of the trade window, whose files require each other. */
+export const WINDOW_FOLDER = "example/trade-window";
+
+const within = (folder: string, ending: string): Array<string> =>
+	readdirSync(fromRoot(folder))
+		.filter((name) => name.endsWith(ending))
+		.map((name) => `${folder}/${name}`);
 
 /** The pages of the documentation, from the repository's root. */
 export function pages(): ReadonlyArray<string> {
-	const within = (folder: string): Array<string> =>
-		readdirSync(fromRoot(folder))
-			.filter((name) => name.endsWith(".md"))
-			.map((name) => `${folder}/${name}`);
-	return ["README.md", "example/market.md", ...["docs", "docs/reference", "docs/internals"].flatMap(within)];
+	const folders = ["docs", "docs/reference", "docs/internals", "example", WINDOW_FOLDER, "kit", "server"];
+	return ["README.md", ...folders.flatMap((folder) => within(folder, ".md"))];
+}
+
+/** The samples that are files of their own, which pages link to. Each counts as a page with one block. */
+export function sampleFiles(): ReadonlyArray<string> {
+	return ["example", WINDOW_FOLDER].flatMap((folder) => within(folder, ".luau"));
 }
 
 /** The blocks of a page's text in one language. */
@@ -56,17 +63,14 @@ export function blocksOf(page: string, text: string, language: Language = "ts"):
 /** The samples of a page in one language. The reference has none, because its blocks are signatures. */
 export function blocksIn(page: string, language: Language): ReadonlyArray<CodeBlock> {
 	if (page.startsWith("docs/reference/")) return [];
-	return blocksOf(page, readFileSync(fromRoot(page), "utf8"), language);
+	const text = readFileSync(fromRoot(page), "utf8");
+	if (page.endsWith(".md")) return blocksOf(page, text, language);
+	return language === "luau" ? [{ page, line: 1, code: text.replaceAll("\r\n", "\n").trimEnd() }] : [];
 }
 
 function growingBlocks(language: Language): Program {
 	const isOfServer = ({ code }: CodeBlock): boolean => !/^(\/\/|--) In a LocalScript/.test(code);
 	return [...blocksIn(GROWING_PAGE, language).filter(isOfServer), blocksIn(GROWN_PAGE, language)[0]!];
-}
-
-/** The step of that program which shows the data to the player. */
-export function showingStep(language: Language): string {
-	return `${growingBlocks(language).find(({ code }) => code.includes("replicate("))!.code}\n`;
 }
 
 /** Whether a block is a step of the program that grows. */
@@ -82,7 +86,7 @@ export function growingPrograms(language: Language): ReadonlyArray<Program> {
 
 /** All other blocks of the documentation: each stands for itself. */
 export function singleBlocks(language: Language): ReadonlyArray<Program> {
-	const blocks = pages().flatMap((page) => blocksIn(page, language));
+	const blocks = [...pages(), ...sampleFiles()].flatMap((page) => blocksIn(page, language));
 	return blocks.filter((block) => !isGrowing(block, language)).map((block) => [block]);
 }
 

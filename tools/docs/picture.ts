@@ -113,7 +113,7 @@ export async function drawPictures(
 	]);
 }
 
-/** Writes the picture of a crash, which README.md and the home page show, and the comparison of "Benchmarks". */
+/** Writes the picture of a crash, which README.md and the home page show, and the comparison of "Quotas and costs". */
 export async function writePictures(place: string): Promise<void> {
 	for (const { path, svg } of await drawPictures(place)) writeFileSync(path, svg);
 }

@@ -12,7 +12,7 @@ const CONVENTIONS = `In a signature, \`T\` is the type of your data. \`DeepReado
 
 A call that can fail returns a [\`Result\`](reference/types.md#result). Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
 
-The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. On the site, TypeScript API in the sidebar documents every export. [Monitoring](monitoring.md) lists the metrics, and [Warnings](warnings.md) the warning codes.`;
+The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. On the site, TypeScript API in the sidebar documents every export. [Warnings](warnings.md) lists the warning codes.`;
 
 /** Returns a declaration's doc comment as Markdown without its examples, or undefined if it is not for users. */
 function markdownOf(node: ts.NamedDeclaration): string | undefined {

@@ -9,11 +9,11 @@ const HEAD = `<!-- npm run docs -- --write generates this page from src/util/dia
 
 # Warnings
 
-Each warning in the server's output ends with its code, such as \`[save_failing]\`. Search this page for that code. Codes never change, so you can filter on them in [\`onWarning\`](monitoring.md#warnings), or pass one to the kit's \`expectWarning\`.
+Each warning in the server's output ends with its code, such as \`[save_failing]\`. Search this page for that code. Codes never change, so you can filter on them in [\`onWarning\`](reference/errors.md#onwarning), or pass one to the kit's \`expectWarning\`.
 
 An _error_ means that data is lost or at risk, or that players cannot play. A _warning_ points to a degraded feature or a possible bug. An _info_ needs no action.
 
-A _mistake_ is a bug in your code. It has the severity \`error\`, says "(fix your code)", and fails [your tests](testing.md). Other warnings say and do the same if invalid data or a failed migration has caused them.`;
+A _mistake_ points to a bug in your code. It has the severity \`error\`, says "(fix your code)", and fails [your tests](testing.md). Other warnings say and do the same if invalid data or a failed migration has caused them.`;
 
 /** A warning, as its source documents it. */
 export interface DocumentedWarning {

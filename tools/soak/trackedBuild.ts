@@ -11,7 +11,8 @@ const ASSIGNED_NAME = /(\w+) = (?:setmetatable\(|table\.freeze\()?$/;
 
 /**
  * Makes every table constructor of a compiled module pass its table to `tools/host/luau/census.luau`. Its site is the
- * module with the variable or field that gets the table, or else with the line. Line numbers stay the same.
+ * module with the variable or field that gets the table, or else with the line. Line numbers stay the same. That lets
+ * the soak test see tables that only a closure holds.
  */
 export function trackTables(module: string, source: string): string {
 	const trackLine = (line: string, index: number): string =>

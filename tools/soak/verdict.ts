@@ -57,7 +57,13 @@ function* growth({ rests, heapKb }: Report): Generator<string> {
 	}
 }
 
-/** Returns a sentence for each rule that a run has broken. Lists of numbers have one for each round. */
+/**
+ * Returns a sentence for each rule that a run has broken. Lists of numbers have one for each round.
+ *
+ * A run fails if a count rises in every round, or stays three or more above the first four rounds for the whole second
+ * half. It also fails if a feature never succeeded. `limits.ts` has the other limits, and lists the caches that may
+ * grow. What grows within one session and is freed with it, such as the ids of delivered messages, is not counted.
+ */
 export function problemsOf(report: Report): Array<string> {
 	return [unplayed, endedProfiles, requests, growth].flatMap((rule) => [...rule(report)]);
 }

@@ -189,7 +189,14 @@ export class Desk {
 		return dated(sent) as Outcome<Sent>;
 	}
 
-	/** Rolls the data back to `time`. An online player is kicked, and can rejoin at once. */
+	/**
+	 * Rolls the data back to `time`. An online player is kicked, and can rejoin at once. ProfileService's meta tags are
+	 * restored too, but `ProfilePurchaseIds` loses no id.
+	 *
+	 * With `senders`, the keys of players who are restored to the same hour, it takes back their waiting gifts from
+	 * `ctx.send`. It finds a gift's sender in the message's id, so it leaves a gift from another store or from a key of
+	 * over 31 bytes, and one that waited with its sender.
+	 */
 	public async restore(who: number | string, time: Date, options: RestoreOptions = {}): Promise<Outcome<Restored>> {
 		const { id = randomUUID(), versionAt } = options;
 		const args = { ...restoreArguments(who, time, options), id, versionAt: versionAt && seconds(versionAt) };
@@ -200,7 +207,12 @@ export class Desk {
 		return dated(restored) as Outcome<Restored>;
 	}
 
-	/** Returns what {@link restore} would do. Writes nothing. */
+	/**
+	 * Returns what {@link restore} would do. Writes nothing.
+	 *
+	 * Purchases that your game tracks in its own data appear only as changed paths, and so does an escrow request that
+	 * was opened and settled since the restored version.
+	 */
 	public async previewRestore(
 		who: number | string,
 		time: Date,

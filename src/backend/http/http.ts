@@ -279,9 +279,9 @@ class RecordServerBackend extends RemovingHttpBackend {
 }
 
 /**
- * Stores records behind your own web API, or on Baton's record server (with `recordServer`). The manual specifies the
- * requests that the API must support. Before its first write, Baton tests that the API enforces conditional writes, and
- * does not use it otherwise. Does not yield. Throws if an option is invalid.
+ * Stores records behind your own web API, or on Baton's record server (with `recordServer`). "The HTTP contract" in the
+ * manual specifies the requests that the API must support. Before its first write, Baton tests that the API enforces
+ * conditional writes, and does not use it otherwise. Does not yield. Throws if an option is invalid.
  */
 export function httpBackend(options: HttpOptions): BackendFactory {
 	checkDot(options, "Baton.httpBackend");

@@ -4,10 +4,7 @@ import { perPlatform } from "../perPlatform";
 import { Signal } from "../signal";
 import { warnOnce } from "./warnings";
 
-/**
- * Receives a driver's metrics. The manual's "Monitoring" page lists their names. Must not yield. If it throws, Baton
- * logs a warning.
- */
+/** Receives a driver's metrics. `onMetric` lists their names. Must not yield. If it throws, Baton logs a warning. */
 export type MetricHandler = (name: string, value: number, tags: Readonly<Record<string, string>>) => void;
 
 /** Reports one measurement. Does not yield. */

@@ -19,7 +19,13 @@ export interface OperationLimits {
 
 type Host = Pick<Platform, "task" | "clock">;
 
-/** The deadline, cancellation and retry delays that the steps of one call share. */
+/**
+ * The deadline, cancellation and retry delays that the steps of one call share.
+ *
+ * No attempt starts after the deadline or a cancel. Neither ends a request in flight, so a call can outlast its
+ * deadline. `retry` starts no delay that would reach the deadline, but `pause` ignores the deadline. A cancel
+ * interrupts a delay only if someone calls `wake`, or notifies the `changes` of its `OperationLimits`.
+ */
 export class Operation {
 	/** As in {@link OperationLimits}. Its owner may move it. */
 	public deadline: number;

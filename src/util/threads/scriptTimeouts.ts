@@ -25,7 +25,21 @@ export function warnOfTimeout(platform: Platform, what: string): void {
 
 /**
  * Finishes the work that Roblox's "Script timeout" has interrupted. That error ends the looping thread and all threads
- * that have resumed it: `pcall` returns, but the next call throws again. No method yields.
+ * that have resumed it: `pcall` returns, but the next call throws again. No method yields. That behaviour is known from
+ * Studio, and is not documented for live servers.
+ *
+ * A 1 s timer, which runs only during such work, finds the runs and cleanups whose thread is dead. Events can come
+ * before that timer, so edits, commits, writes and releases first call `repairIfTimedOut`.
+ *
+ * - Work that several players share, such as scans, the scheduler and the shutdown, starts again in a new thread
+ *   (`restartable`). The shutdown binds a second callback that only waits, since Roblox ends a server once no callback
+ *   is running.
+ * - A timeout in a deferred thread of any script also ends the deferred threads that follow it, and Roblox starts none
+ *   that is nested over 80 deep. So Baton defers work with `deferWithFallback` (rule E30), and lint rejects a plain
+ *   `defer`.
+ * - A loop must not freeze the server again and again. So `decide` and a batch of messages are not retried after a
+ *   timeout, and a `Worker`, a lockless edit and `OnSave` in scans only once.
+ * - Undoing a commit's function also undoes direct writes to any drop-in's `Data` between the timeout and the repair.
  *
  * Invariant (rule E29): a dead thread counts as one that threw, and nothing is done for a thread that is alive.
  */

@@ -46,7 +46,6 @@ export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 		wanted: [10, 1],
 	},
 	faultyGift: giveCoins,
-	mendedGift: { ...giveCoins, mayWait: true },
 	guildBank: { ann: { coins: 50 }, mayWait: true, look: ({ ann, banked }) => [ann.coins, banked], wanted: [20, 30] },
 	limitedDrop: {
 		ann: { coins: 120 },
@@ -75,6 +74,5 @@ export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 		wanted: [70, 1, 30, -1],
 	},
 	receipts: coinPack,
-	boundReceipts: coinPack,
 	deposit: { ann: { coins: 50 }, mayWait: true, look: ({ ann, banked }) => [ann.coins, banked], wanted: [20, 30] },
 };

@@ -12,15 +12,11 @@ interface Example {
 	readonly sellPet: (seller: Profile, buyer: Profile, pet: string, price: number) => boolean;
 }
 
-interface MailExample extends Pick<Example, "store"> {
-	readonly mailPet: (sender: Profile, friendKey: string, pet: string) => boolean;
-}
-
 /** Ann offers her only pet to Bob and to Cid in turn, ten times a second. Returns what is stored, and how many sales there were. */
-function play(language: string, leaver: number, leavesAt: number): string {
+function play(leaver: number, leavesAt: number): string {
 	const cloud = new Cloud();
 	const server = cloud.startServer({ scripts: false });
-	const { store, sellPet } = server.require<Example>(`ServerScriptService/Game/whole/${language}/sellAsync`);
+	const { store, sellPet } = server.require<Example>("ServerScriptService/Game/whole/luau/sellAsync");
 	const load = () => ["ann", "bob", "cid"].map((key) => server.run(() => store.StartSessionAsync(key)!));
 	const profiles = load();
 	const [ann, buyers] = [profiles[0], [profiles[1], profiles[2]]];
@@ -43,30 +39,9 @@ function play(language: string, leaver: number, leavesAt: number): string {
 }
 
 export = () => {
-	for (const language of ["ts", "luau"]) {
-		it(`the sale by TradeAsync (${language}) survives the impatient player`, () => {
-			for (const leaver of [0, 1, 2])
-				for (const leavesAt of [1, 3, 8, 20, math.huge])
-					expect(play(language, leaver, leavesAt)).to.equal("5/0 5/0 0/1, 1 sale");
-		});
-
-		it(`the gift by mail (${language}) arrives once for ten clicks`, () => {
-			const cloud = new Cloud();
-			const server = cloud.startServer({ scripts: false });
-			const { store, mailPet } = server.require<MailExample>(
-				`ServerScriptService/Game/whole/${language}/mailAsync`,
-			);
-			const ann = server.run(() => store.StartSessionAsync("ann")!);
-			ann.Data.pets.push("Rex");
-			for (const _ of $range(1, 10)) {
-				server.server.spawn(() => mailPet(ann, "bob", "Rex"));
-				cloud.wait(0.5);
-			}
-			const gifts = new Array<string>();
-			server.run(() =>
-				store.StartSessionAsync("bob")!.MessageHandler<{ pet: string }>(({ pet }) => gifts.push(pet)),
-			);
-			expect(`${ann.Data.pets.size()} ${gifts.join()}`).to.equal("0 Rex");
-		});
-	}
+	it("the sale by TradeAsync survives the impatient player", () => {
+		for (const leaver of [0, 1, 2])
+			for (const leavesAt of [1, 3, 8, 20, math.huge])
+				expect(play(leaver, leavesAt)).to.equal("5/0 5/0 0/1, 1 sale");
+	});
 };

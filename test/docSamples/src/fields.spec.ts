@@ -63,23 +63,5 @@ export = () => {
 				}
 			});
 		}
-
-		it(`the test without the kit (${language}) keeps every other field`, () => {
-			const server = new Cloud().startServer({ scripts: false });
-			const Baton = libraryOf(server, language);
-			const records = new Baton.MemoryRecords();
-			server.run(() => {
-				const backend = Baton.memoryBackend(records);
-				const earlier = new Baton.DataDriver({ name: "Test", defaults: BELONGINGS, backend });
-				earlier.load(1).unwrap();
-				earlier.close().unwrap();
-			});
-			// The sample makes its own records, and is to find that player in them.
-			rawset(Baton.MemoryRecords, "new", () => records);
-			const { startServer } = server.require<{ startServer: () => DataDriver<Veteran> }>(
-				`ServerScriptService/Game/whole/${language}/withoutKit`,
-			);
-			expect(told(visit(server, server.run(startServer)))).to.equal("10 gold or coins, 40 gems, Rex, 3 rooms");
-		});
 	}
 };

@@ -73,74 +73,86 @@ const PATCHES: Array<[title: string, before: object, after: object, first?: Chan
 ];
 
 export = () => {
-	for (const language of ["ts", "luau"]) {
-		describe(`ProfileStore (${language})`, () => {
-			const load = (cloud: Cloud, name: string) => start(cloud, `${language}/${name}`).load();
+	describe("ProfileStore", () => {
+		const load = (cloud: Cloud, name: string) => start(cloud, `luau/${name}`).load();
 
-			it("finds an existing player's data", () => {
-				expect(load(savedByProfileStore({ coins: 500 }), "sharedRecords")).to.equal(textOf({ coins: 500 }));
-			});
-
-			it("imports a player with their waiting payments, even one who has never played", () => {
-				const GlobalUpdates = [1, [[1, 1, false, { type: "grant", value: 500 }]]];
-				const cloud = savedByProfileStore({ coins: 100, xp: 3 });
-				const store = cloud.store("PlayerStore");
-				store.set("1", { ...store.get<object>("1"), GlobalUpdates });
-				expect(load(cloud, "profileImport")).to.equal(textOf({ coins: 600, xp: 3 }));
-				const empty = new Cloud();
-				empty.store("PlayerStore").set("1", { GlobalUpdates });
-				expect(load(empty, "profileImport")).to.equal(textOf({ coins: 500 }));
-			});
-
-			it("upgrades an existing player once with the game's own migration, and a new player never", () => {
-				const upgraded = textOf({ version: 2, coins: 5000 });
-				expect(load(savedByProfileStore({ coins: 500 }), "ownMigrations")).to.equal(upgraded);
-				expect(load(savedByProfileStore({ version: 2, coins: 5000 }), "ownMigrations")).to.equal(upgraded);
-				expect(load(new Cloud(), "ownMigrations")).to.equal(textOf({ version: 2, coins: 0 }));
-			});
+		it("finds an existing player's data", () => {
+			expect(load(savedByProfileStore({ coins: 500 }), "sharedRecords")).to.equal(textOf({ coins: 500 }));
 		});
 
-		describe(`Lapis (${language})`, () => {
-			const name = `${language}/lapis`;
+		it("imports a player with their waiting payments, even one who has never played", () => {
+			const GlobalUpdates = [1, [[1, 1, false, { type: "grant", value: 500 }]]];
+			const cloud = savedByProfileStore({ coins: 100, xp: 3 });
+			const store = cloud.store("PlayerStore");
+			store.set("1", { ...store.get<object>("1"), GlobalUpdates });
+			expect(load(cloud, "profileImport")).to.equal(textOf({ coins: 600, xp: 3 }));
+			const empty = new Cloud();
+			empty.store("PlayerStore").set("1", { GlobalUpdates });
+			expect(load(empty, "profileImport")).to.equal(textOf({ coins: 500 }));
+		});
 
-			it("runs only the migrations that a record has missed", () => {
-				expect(start(savedByLapis({ gold: 70, xp: 3 }, 0), name).load()).to.equal(textOf({ coins: 70, xp: 3 }));
-				expect(start(savedByLapis({ coins: 90 }, 1), name).load()).to.equal(textOf({ coins: 90 }));
-			});
-
-			it("migrates once, even after a peek and a load that found the old lock", () => {
-				const cloud = savedByLapis({ gold: 70 }, 0, true);
-				cloud.expectWarning("Lapis");
-				const { server, playerData, load } = start(cloud, name);
-				expect(server.run(() => playerData.peek(1).unwrap()?.coins)).to.equal(70);
-				expect(load()).to.equal("profile_locked");
-				cloud.wait(1900);
-				expect(load()).to.equal(textOf({ coins: 70 }));
-			});
-
-			it("rejects a record with more migrations than it knows", () => {
-				expect(start(savedByLapis({ gems: 5 }, 2), name).load()).to.equal("invalid_record");
-			});
-
-			it("does not grant an old purchase again", () => {
-				const cloud = savedByLapis({ gold: 70, purchases: ["old"] }, 0);
-				const { server, playerData } = start(cloud, name);
-				const { receipts } = server.require<Library>(
-					language === "ts" ? `${GAME}/library` : "ServerScriptService/Baton",
-				);
-				server.run(() => {
-					playerData.attach();
-					server.game.GetService("MarketplaceService").ProcessReceipt = receipts(playerData, {
-						[1]: (data) => ({ ...data, coins: data.coins + 500 }),
+		it("upgrades an existing player once with the game's own migration, and a new player never", () => {
+			const loadWithFill = (cloud: Cloud): string => {
+				const server = cloud.startServer({ scripts: false });
+				const Baton = server.require<Library>("ServerScriptService/Baton");
+				const fill = (data: { version: number; coins: number }): void => {
+					if (data.version < 2) [data.version, data.coins] = [2, data.coins * 10];
+				};
+				const versioned = { defaults: { version: 1, coins: 0 }, starter: { version: 2 }, fill };
+				return server.run(() => {
+					const driver = new Baton.DataDriver({
+						name: "PlayerStore",
+						shareWith: "ProfileStore",
+						...versioned,
 					});
+					return textOf(driver.load("1").unwrap().data);
 				});
-				const ann = server.join(1);
-				cloud.wait(10);
-				for (const id of ["old", "new"]) expect(ann.buy(1, id)).to.equal("PurchaseGranted");
-				expect(playerData.get(1)!.data.coins).to.equal(570);
-			});
+			};
+			const upgraded = textOf({ version: 2, coins: 5000 });
+			expect(loadWithFill(savedByProfileStore({ coins: 500 }))).to.equal(upgraded);
+			expect(loadWithFill(savedByProfileStore({ version: 2, coins: 5000 }))).to.equal(upgraded);
+			expect(loadWithFill(new Cloud())).to.equal(textOf({ version: 2, coins: 0 }));
 		});
-	}
+	});
+
+	describe("Lapis", () => {
+		const name = "luau/lapis";
+
+		it("runs only the migrations that a record has missed", () => {
+			expect(start(savedByLapis({ gold: 70, xp: 3 }, 0), name).load()).to.equal(textOf({ coins: 70, xp: 3 }));
+			expect(start(savedByLapis({ coins: 90 }, 1), name).load()).to.equal(textOf({ coins: 90 }));
+		});
+
+		it("migrates once, even after a peek and a load that found the old lock", () => {
+			const cloud = savedByLapis({ gold: 70 }, 0, true);
+			cloud.expectWarning("Lapis");
+			const { server, playerData, load } = start(cloud, name);
+			expect(server.run(() => playerData.peek(1).unwrap()?.coins)).to.equal(70);
+			expect(load()).to.equal("profile_locked");
+			cloud.wait(1900);
+			expect(load()).to.equal(textOf({ coins: 70 }));
+		});
+
+		it("rejects a record with more migrations than it knows", () => {
+			expect(start(savedByLapis({ gems: 5 }, 2), name).load()).to.equal("invalid_record");
+		});
+
+		it("does not grant an old purchase again", () => {
+			const cloud = savedByLapis({ gold: 70, purchases: ["old"] }, 0);
+			const { server, playerData } = start(cloud, name);
+			const { receipts } = server.require<Library>("ServerScriptService/Baton");
+			server.run(() => {
+				playerData.attach();
+				server.game.GetService("MarketplaceService").ProcessReceipt = receipts(playerData, {
+					[1]: (data) => ({ ...data, coins: data.coins + 500 }),
+				});
+			});
+			const ann = server.join(1);
+			cloud.wait(10);
+			for (const id of ["old", "new"]) expect(ann.buy(1, id)).to.equal("PurchaseGranted");
+			expect(playerData.get(1)!.data.coins).to.equal(570);
+		});
+	});
 
 	describe("Lyra", () => {
 		const load = (cloud: Cloud) => start(cloud, "luau/lyra").load();

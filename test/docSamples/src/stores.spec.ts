@@ -29,7 +29,7 @@ const GAME = "ServerScriptService/Game";
 const [ANN, BOB] = [1, 2];
 const [DIRECT_PRODUCT, HELPER_PRODUCT] = [1, 2];
 
-/** Starts a server with a sample of docs/state-stores.md, two products and a message. */
+/** Starts a server with a sample of example/state-stores.md, two products and a message. */
 function startServer(cloud: Cloud, kind: Kind) {
 	const server = cloud.startServer({ scripts: false });
 	const { effect, flags, ServerPromise } = server.require<typeof Packages>(`${GAME}/packages`);

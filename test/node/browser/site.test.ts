@@ -21,13 +21,13 @@ const FIRST_RESULTS = {
 	"daily reward": "recipes",
 	"offline player": "messages",
 	autosave: "sessions",
-	"global leaderboard": "leaderboards",
+	"global leaderboard": "replication",
 	reconcile: "migrations",
 	template: "migrations",
 	nested: "editing",
-	schema: "values",
+	schema: "edits-in-depth",
 	"how do I reset a player's data": "support",
-	"how to save vector3": "values",
+	"how to save vector3": "edits-in-depth",
 	"how often does it autosave": "sessions",
 	"force save": "editing",
 	"listen for changes": "editing",
@@ -40,6 +40,11 @@ const FIRST_RESULTS = {
 	"rate limits": "quotas",
 	"how big can a profile get": "quotas",
 	"what happens when a server crashes": "how-it-works",
+	"autosave interval": "sessions",
+	"how long does a join wait for another server's lock": "sessions",
+	"hide fields from the client": "replication",
+	"read an offline player's data": "support",
+	"DataStore requests per player": "quotas",
 };
 
 /** The entry that the search must list first for each name. */
@@ -60,7 +65,7 @@ const FIRST_ENTRIES = {
 
 /** Returns the address of a search's first result, without the leading slash. */
 async function firstResult(page: Page, site: string, term: string): Promise<string> {
-	await page.goto(`${site}glossary.html`, { waitUntil: "networkidle" });
+	await page.goto(`${site}ship.html`, { waitUntil: "networkidle" });
 	// The search box restores its last query from the session.
 	await page.evaluate("sessionStorage.clear()");
 	await page.locator("#local-search button").click();
@@ -98,7 +103,7 @@ test("the sidebar opens only the first pages, and the group of the current page"
 });
 
 test("the top bar leads to the reference with both languages", async () => {
-	await page.goto(`${site.url}glossary.html`, { waitUntil: "networkidle" });
+	await page.goto(`${site.url}ship.html`, { waitUntil: "networkidle" });
 	await page.locator(".VPNavBarMenu").getByRole("link", { name: "Reference" }).click();
 	await page.locator(".VPSidebar").getByRole("link", { name: "Profile", exact: true }).click();
 	await page.waitForSelector("#profile-edit");

@@ -13,7 +13,7 @@ import { runKit } from "../support/runKit.ts";
 const GAMES = process.env.BATON_CHAOS_GAMES ?? "20";
 
 /** A sample that connects a remote, or has a function for a client's unchecked arguments. */
-const TAKES_CLIENT_INPUT = /OnServer(Event|Invoke)|^function .*: unknown\b/m;
+const TAKES_CLIENT_INPUT = /OnServer(Event|Invoke)|^local function \w+\(player: Player, .*: any\b/m;
 
 /**
  * The samples that `test/remoteSamples/src/games.luau` plays. Each has an edit that breaks its Luau version, which
@@ -22,9 +22,7 @@ const TAKES_CLIENT_INPUT = /OnServer(Event|Invoke)|^function .*: unknown\b/m;
 const BUGS: Readonly<Record<string, readonly [line: string, broken: string]>> = {
 	sellPet: ["price < 0 or price % 1 ~= 0", "false"],
 	sellAsync: ["price < 0 or price % 1 ~= 0", "false"],
-	mailAsync: ["table.remove(sender.Data.pets, index)", ""],
 	guildBank: [" and amount >= 1 and amount % 1 == 0", ""],
-	dropInBank: [" and amount >= 1 and amount % 1 == 0", ""],
 	limitedDrop: ["data.hasOrdered or ", ""],
 	market: ["stall.till += offer.price", ""],
 	giftedProduct: ["ctx:get(profile).tokens < 1", "false"],
@@ -61,8 +59,8 @@ function search(name: string, version: string, games: string): ReturnType<typeof
 }
 
 test("every sample that takes a client's input is played", () => {
-	const played = SAMPLES.ts.filter(({ name }) => name in BUGS).map(({ code }) => code);
-	const missing = SAMPLES.ts.filter(({ code }) => TAKES_CLIENT_INPUT.test(code) && !played.includes(code));
+	const played = SAMPLES.luau.filter(({ name }) => name in BUGS).map(({ code }) => code);
+	const missing = SAMPLES.luau.filter(({ code }) => TAKES_CLIENT_INPUT.test(code) && !played.includes(code));
 	assert.deepEqual(
 		missing.map(({ name }) => name),
 		[],

@@ -4,15 +4,7 @@ import { join } from "node:path";
 import { StepFailure } from "../../../tools/lib/failure.ts";
 import { runNode } from "../../../tools/lib/process.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
-import {
-	growingPrograms,
-	placeOfLine,
-	type Program,
-	singleBlocks,
-	textOfProgram,
-	WINDOW_PAGE,
-} from "../../../tools/docs/blocks.ts";
-import { DATA, FARM, MODULES } from "./modules.ts";
+import { growingPrograms, placeOfLine, type Program, singleBlocks, textOfProgram } from "../../../tools/docs/blocks.ts";
 import { NAMES } from "./names.ts";
 
 /** Where the blocks are compiled, so that the relative imports of those about specs find the repository's files. */
@@ -64,14 +56,7 @@ export async function checkDocCode(): Promise<void> {
 			copyFileSync(fromRoot("test", "specs", name), join(folder, "test", "specs", name));
 		}
 		writeFileSync(join(folder, ...PLACE, "names.d.ts"), NAMES);
-		writeFileSync(join(folder, ...PLACE, "modules.d.ts"), MODULES);
-		writeFileSync(join(folder, ...PLACE, "data.ts"), DATA);
-		// The module "chaos" lies beside the folder `server`.
-		mkdirSync(join(folder, ...PLACE, "..", "server"));
-		writeFileSync(join(folder, ...PLACE, "..", "server", "data.ts"), DATA);
-		writeFileSync(join(folder, ...PLACE, "..", "server", "farm.ts"), FARM);
-		const standalone = singleBlocks("ts").filter(([block]) => block!.page !== WINDOW_PAGE);
-		const programs = [...standalone, ...growingPrograms("ts")];
+		const programs = [...singleBlocks("ts"), ...growingPrograms("ts")];
 		programs.forEach((program, index) => {
 			writeFileSync(join(folder, ...PLACE, `program${index}.ts`), `${textOfProgram(program)}export {};\n`);
 		});

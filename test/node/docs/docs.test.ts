@@ -72,7 +72,7 @@ void test("the versions of the other libraries that the docs name are those that
 	const lapis = devDependencies["@rbxts/lapis"]!;
 	const named = {
 		"README.md": [`ProfileStore ${profileStore} `, `Lapis ${lapis} `],
-		"docs/benchmarks.md": [`(\`@rbxts/profile-store\` ${profileStore})`, `(\`@rbxts/lapis\` ${lapis})`],
+		"docs/quotas.md": [`(\`@rbxts/profile-store\` ${profileStore})`, `(\`@rbxts/lapis\` ${lapis})`],
 		"docs/from-profilestore.md": [`ProfileStore ${profileStore} and Lapis ${lapis} `],
 	};
 	for (const [page, texts] of Object.entries(named)) {
@@ -103,19 +103,11 @@ void test("the guides install the tarballs that the release command builds", () 
 	assert.ok(read("README.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("CONTRIBUTING.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
 	assert.ok(read("docs/getting-started.md").includes(`/build/release/rbxts-baton-${version}.tgz`));
-	assert.ok(read("docs/admin-cli.md").includes(`build/release/rbxts-baton-server-${version}.tgz`));
+	assert.ok(read("server/admin-cli.md").includes(`build/release/rbxts-baton-server-${version}.tgz`));
 	assert.ok(read("docs/testing.md").includes(`/build/release/rbxts-baton-kit-${version}.tgz`));
 });
 
 void test("the docs say how many games the specs play", () => {
 	const [, seeds] = /const SEEDS = (\d+);/.exec(read("test/specs/simulation/games.ts"))!;
 	assert.ok(read("docs/internals/testing.md").includes(`${seeds} fixed seeds`));
-});
-
-void test("the recipes of the docs are those that the specs play", () => {
-	for (const name of ["ownDataClient", "flamework", "features", "bindings", "preview"]) {
-		const lines = read(`test/specs/recipes/${name}.ts`).split("\n");
-		const code = lines.filter((line) => !line.startsWith("import ")).join("\n");
-		assert.ok(read("docs/recipes.md").includes(code.trim()), `docs/recipes.md shows another ${name}.ts`);
-	}
 });

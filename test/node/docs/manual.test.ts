@@ -10,7 +10,8 @@ import { gamesFirst, wiringNames } from "../../../tools/docs/apiIndex.ts";
 import { blocksIn, pages } from "../../../tools/docs/blocks.ts";
 import { generateReference } from "../../../tools/docs/reference.ts";
 import { EXAMPLES, PAGES } from "../../../tools/docs/referenceEntries.ts";
-import { fromRoot } from "../../../tools/lib/root.ts";
+import { sitePathOf } from "../../../tools/docs/sitePages.ts";
+import { filesBelow, fromRoot } from "../../../tools/lib/root.ts";
 
 const TO_SHIP = ["getting-started", "editing", "purchases", "trades", "migrations", "ship"];
 
@@ -49,8 +50,21 @@ void test("the sidebar begins with the six pages to ship, and has every page", (
 	const linked = [...read("docs/.vitepress/config.mts").matchAll(/link: "\/(.*?)"/g)].map((match) => match[1]!);
 	assert.deepEqual(linked.slice(0, TO_SHIP.length), TO_SHIP);
 	linked.push(...Object.keys(PAGES).map((name) => `reference/${name}`));
-	const unlisted = pages().filter((page) => !linked.includes(page.replace(/^docs\/|(index)?\.md$/g, "")));
-	assert.deepEqual(unlisted, ["README.md", "example/market.md", "docs/index.md"]);
+	const unlisted = pages().filter((page) => !linked.includes(sitePathOf(page).replace(/(index)?\.md$/, "")));
+	assert.deepEqual(unlisted, ["README.md", "docs/index.md", "server/README.md"]);
+});
+
+void test("every page or section that a message names is in the manual", () => {
+	const sources = ["src", "kit"].flatMap((folder) => filesBelow(folder, ".ts")).map(read);
+	const named = sources.flatMap(
+		(text) => text.match(/(?<=")[A-Z][\w ]+(?=" (in|of) (the|its|Baton's) manual)/g) ?? [],
+	);
+	const headings = pages().flatMap((page) => withoutBlocks(page).match(/(?<=^#+ ).*/gm) ?? []);
+	assert.ok(named.length > 0);
+	assert.deepEqual(
+		named.filter((name) => !headings.includes(name)),
+		[],
+	);
 });
 
 void test("the specs that the specification's page lists exist", () => {

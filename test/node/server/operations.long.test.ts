@@ -27,8 +27,8 @@ async function serve(t: TestContext, database: string, options: Partial<Options>
 }
 
 /** Returns the shell blocks of a page of the manual, from `heading` to the page's end. */
-function commandsBelow(page: string, heading: string): Array<string> {
-	const text = readFileSync(fromRoot("docs", page), "utf8").split(heading)[1]!;
+function commandsBelow(heading: string): Array<string> {
+	const text = readFileSync(fromRoot("server", "record-server.md"), "utf8").split(heading)[1]!;
 	return [...text.matchAll(/```sh\n([^`]*)```/g)].map((match) => match[1]!);
 }
 
@@ -131,8 +131,8 @@ for (const kind of databases) {
 			const { etag } = await ask("PUT", "/records/s/g/gone", AS_NEW, '{"value":2}');
 			await ask("DELETE", "/records/s/g/gone", { "if-match": etag });
 
-			const [backups] = commandsBelow("record-server.md", "## Back up");
-			const restores = commandsBelow("incidents.md", "## Restore a backup");
+			const [backups] = commandsBelow("## Back up");
+			const restores = commandsBelow("## Restore a backup");
 			const index = kind === "sqlite" ? 0 : 1;
 			const backUp = backups!.split("\n")[index]!;
 			const command = `"${process.execPath}" --import "${import.meta.resolve("tsx")}" "${MAIN}"`;

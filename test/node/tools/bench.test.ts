@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import type { Bench } from "../../../tools/bench/cell.ts";
-import { cpuFigures, cpuLimitsTable } from "../../../tools/bench/cpuLimits.ts";
+import { cpuFigures } from "../../../tools/bench/cpuLimits.ts";
 import { RESULTS_PAGE, withTable, writeOrCompare } from "../../../tools/bench/document.ts";
 import { missesOf } from "../../../tools/bench/limits.ts";
 import { benchJson, benchMarkdown, crashesText, requestsText } from "../../../tools/bench/show.ts";
@@ -40,9 +40,9 @@ test("counts read as words, without what is zero", () => {
 
 test("the Markdown has a table a part, a row a case, both latency profiles in a cell", () => {
 	assert.deepEqual(benchMarkdown(BENCH).split("\n"), [
-		"| Requests | Ours                       | Other    |",
-		"| -------- | -------------------------- | -------- |",
-		"| Join     | 1 update, 0.67 MemoryStore | no joins |",
+		"| Requests | Ours                       |",
+		"| -------- | -------------------------- |",
+		"| Join     | 1 update, 0.67 MemoryStore |",
 		"",
 		"| Waits, fast / live | Ours            | Other                        |",
 		"| ------------------ | --------------- | ---------------------------- |",
@@ -79,17 +79,19 @@ test("the table goes between the markers, again and again; without them it goes 
 
 test("a stale table fails the command and prints both tables, unless the run has other arguments", (t) => {
 	const printed = t.mock.method(process.stderr, "write", () => true);
+	const page = readFileSync(fromRoot(RESULTS_PAGE), "utf8").replaceAll("\r\n", "\n");
+	const published = /the replay from here -->([^]*?)<!--/.exec(page)![1]!.trim();
 	const exitCodeAfter = (table: string, compares: boolean): unknown => {
-		writeOrCompare(RESULTS_PAGE, "the limits of --cpu", table, { compares });
+		writeOrCompare(RESULTS_PAGE, "the replay", table, { compares });
 		const { exitCode } = process;
 		process.exitCode = undefined;
 		return exitCode;
 	};
-	assert.equal(exitCodeAfter(cpuLimitsTable(), true), undefined);
+	assert.equal(exitCodeAfter(published, true), undefined);
 	assert.equal(exitCodeAfter("| other |", false), undefined);
 	assert.equal(exitCodeAfter("| other |", true), 1);
 	const text = printed.mock.calls.map((call) => call.arguments[0]).join("");
-	for (const part of [RESULTS_PAGE, cpuLimitsTable(), "| other |", "--write"]) assert.ok(text.includes(part), part);
+	for (const part of [RESULTS_PAGE, published, "| other |", "--write"]) assert.ok(text.includes(part), part);
 });
 
 test("--cpu reports a figure above its limit, time that grows with the data, and a row that is missing", () => {
@@ -111,9 +113,4 @@ test("--cpu reports a figure above its limit, time that grows with the data, and
 		"A coin: increment, in equal updates: 0.9, but the limit is 0.6",
 	]);
 	assert.ok(missesWith("0.4", [200]).includes("Garbage, KB a second: NaN, but the limit is 1800"));
-});
-
-test("the docs state the limits that --cpu applies", () => {
-	const page = readFileSync(fromRoot("docs/internals/benchmarks.md"), "utf8").replaceAll("\r\n", "\n");
-	assert.ok(page.includes(cpuLimitsTable()), "run npm run bench -- --cpu --write");
 });

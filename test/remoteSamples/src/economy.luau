@@ -31,7 +31,7 @@ function economy.fundPlayers(driver, addPet)
 end
 
 -- Loads and funds the players of a drop-in store. Returns their profiles by user id.
-function economy.loadPlayers(store, addPet, onLoaded)
+function economy.loadPlayers(store, addPet)
 	local profiles = {}
 	Players.PlayerAdded:Connect(function(player)
 		local function hasLeft()
@@ -47,9 +47,6 @@ function economy.loadPlayers(store, addPet, onLoaded)
 		end
 		fund(profile.Data, player.UserId, addPet)
 		profiles[player.UserId] = profile
-		if onLoaded then
-			onLoaded(profile)
-		end
 	end)
 	Players.PlayerRemoving:Connect(function(player)
 		local profile = profiles[player.UserId]

@@ -61,25 +61,6 @@ function games.sellAsync(sample)
 	return economy.chaos({ actions = { sell = sell }, holdings = { PlayerStore = coinsAndPets }, keepsPets = true })
 end
 
-function games.mailAsync(sample)
-	local profiles = economy.loadPlayers(sample.store, addPet, function(profile)
-		profile:MessageHandler(function(message, processed)
-			addPet(profile.Data, message.pet)
-			processed()
-		end)
-	end)
-	economy.remote("Mail", function(player, friendId, pet)
-		-- The page says to validate the user id.
-		if profiles[player.UserId] and profiles[friendId] then
-			sample.mailPet(profiles[player.UserId], tostring(friendId), pet)
-		end
-	end)
-	local function mail(player)
-		player:fire("Mail", player:neighbour(), economy.petOf(player))
-	end
-	return economy.chaos({ actions = { mail = mail }, holdings = { PlayerStore = coinsAndPets }, keepsPets = true })
-end
-
 function games.guildBank(sample)
 	economy.fundPlayers(sample.playerData)
 	economy.remote("Bank", function(player, action, amount)
@@ -89,19 +70,6 @@ function games.guildBank(sample)
 		player:fire("Bank", player:pick({ "deposit", "withdraw" }), player:number(1, 80))
 	end
 	return economy.chaos({ actions = { useBank = useBank }, holdings = { PlayerData = coinsAndPets, Guilds = bank } })
-end
-
-function games.dropInBank(sample)
-	local profiles = economy.loadPlayers(sample.store)
-	economy.remote("Donate", function(player, amount)
-		if profiles[player.UserId] then
-			sample.donate(profiles[player.UserId], "Guild_1", amount)
-		end
-	end)
-	local function donate(player)
-		player:fire("Donate", player:number(1, 40))
-	end
-	return economy.chaos({ actions = { donate = donate }, holdings = { PlayerStore = coinsAndPets, Guilds = bank } })
 end
 
 function games.limitedDrop(sample)

@@ -22,6 +22,14 @@ export interface Alarm {
 /**
  * Compares the results of one program on both libraries. Waits are compared only before the first fault, because the
  * libraries make different calls and so meet different failures. The judge checks what is stored.
+ *
+ * A seed fails if the drop-in does one of the following, and the original does not, even in seven replays with other
+ * latencies:
+ *
+ * - It rejects a join, grants a purchase that is not stored, separates a purchase from its meta tag, repeats a
+ *   `SessionLoadCount`, changes a value, or throws.
+ * - It makes a join or receipt wait longer than promised. Waits and load timeouts are not compared after a large value
+ *   either.
  */
 export class Comparer {
 	/** One entry for each wait that needed an exemption. */

@@ -41,7 +41,16 @@ export interface Expectation {
 	readonly since: number;
 }
 
-/** Checks every stored version and every load of a life, and at its end that all actions are whole. */
+/**
+ * Checks every stored version and every load of a life, and at its end that all actions are whole. Every action leaves
+ * its id in the data.
+ *
+ * - No action is applied twice, and none that was stored or confirmed is lost.
+ * - Except for a rollback, the write that ends a session lock stores its holder's logged edits.
+ * - A restore stores its version's data and inbox, and an undo what was replaced. Like an overwrite, they keep each
+ *   waiting message that their data lacks.
+ * - In the end every player can join, every message and receipt has been applied, and each trade and escrow is whole.
+ */
 export class Ledger {
 	public readonly actions = new Map<string, Action>();
 	/** The deployment of each game server, by its name. */

@@ -206,7 +206,16 @@ class Life {
 	}
 }
 
-/** Plays the life of a seed. The same seed plays the same life. Throws if the place lacks the last release. */
+/**
+ * Plays the life of a seed. The same seed plays the same life. Throws if the place lacks the last release.
+ *
+ * - A deployment is a driver, a drop-in or the original library. It may add a migration, import, or use `shareWith`,
+ *   `receiveShared` or `Steal`. One in five that use Baton runs its last release. After a migration or import, a game
+ *   stays on a driver.
+ * - Four players edit, trade, send, buy and use an escrow. Receipts and sends are repeated under their ids. Servers
+ *   shut down or crash, often after their saves have begun to fail.
+ * - Operators send, restore, undo, overwrite and erase, with the admin CLI or on a server.
+ */
 export function playLife(seed: number, boot: Boot): SeedReport {
 	released();
 	const random = new SeededRandom(seed).fork("life");

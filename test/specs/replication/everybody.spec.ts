@@ -39,7 +39,6 @@ function withTeams(body: (scene: Scene) => void, server?: ServerOptions): void {
 }
 
 export = () => {
-	// docs/internals/benchmarks.md has these figures.
 	it("replicating to everybody runs pick once and makes one remote call per change, even with 50 players", () =>
 		withTeams(({ lobby, world, network, picks, equip }) => {
 			const players = new Array<number>(50, 0).map((_, index) => lobby.server.join(index + 1));

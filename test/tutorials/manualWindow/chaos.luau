@@ -1,4 +1,4 @@
--- Plays docs/trade-window.md. `loader` is driver.luau or dropIn.luau.
+-- Plays example/trade-window. `loader` is driver.luau or dropIn.luau.
 
 local loader = require(script.Parent.loader)
 local pets = require(script.Parent.pets)

@@ -1,4 +1,4 @@
--- Loads the players of docs/trade-window.md with a driver.
+-- Loads the players of example/trade-window with a driver.
 
 local Baton = require(game:GetService("ServerScriptService").Baton)
 local pets = require(script.Parent.pets)

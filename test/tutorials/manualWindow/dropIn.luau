@@ -1,4 +1,4 @@
--- Loads the players of docs/trade-window.md with Baton.ProfileStore.
+-- Loads the players of example/trade-window with Baton.ProfileStore.
 
 local Players = game:GetService("Players")
 local Baton = require(game:GetService("ServerScriptService").Baton)

@@ -1,4 +1,4 @@
--- The data of the game around docs/trade-window.md. Players start close to the capacity, so that trades reach it.
+-- The data of the game around example/trade-window. Players start close to the capacity, so that trades reach it.
 
 local pets = { START = 48, CAPACITY = 50, PRICE = 10 }
 pets.DEFAULTS = { coins = 100, pets = {}, equipped = "", history = {}, isNew = true }

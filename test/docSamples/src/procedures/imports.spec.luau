@@ -16,8 +16,8 @@ local IMPORTS_GUILDS = {
 -- The sample does not supply the old game's purchase ids, and no leaderboard has its scores.
 local IMPORTED_REGULARS = Regulars.report({ buyer = 400, score = "none" })
 
-local function start(cloud, language, name)
-	return Live.startSample(cloud, language, name, IMPORTS_GUILDS)
+local function start(cloud, name)
+	return Live.startSample(cloud, name, IMPORTS_GUILDS)
 end
 
 local function storeCoins(cloud, coins)
@@ -53,7 +53,7 @@ local function startPlain(cloud)
 	return old
 end
 
-local importPlain = Live.scenario(function(cloud, language, closesOldServers)
+local importPlain = Live.scenario(function(cloud, closesOldServers)
 	storeCoins(cloud, { 100, 100, 100 })
 	local old = startPlain(cloud)
 	storeRegulars(old)
@@ -63,7 +63,7 @@ local importPlain = Live.scenario(function(cloud, language, closesOldServers)
 		old.server:close()
 		cloud:wait(60)
 	end
-	local new = start(cloud, language, "plainImport")
+	local new = start(cloud, "plainImport")
 	new.trade(new.join(1), new.join(2), 10)
 	new.earn(new.join(4), 7)
 	new.leave(1)
@@ -71,7 +71,7 @@ local importPlain = Live.scenario(function(cloud, language, closesOldServers)
 	if old.server:isRunning() then
 		old.visit(1, 0)
 	end
-	local last = start(cloud, language, "plainImport")
+	local last = start(cloud, "plainImport")
 	return `{last.coinsOf(1, 2, 3, 4)}; {Regulars.revisit(last)}`
 end)
 
@@ -90,7 +90,24 @@ local IN_GOLD = {
 	end,
 }
 
-local migrateLater = Live.scenario(function(cloud, language)
+-- The conversion stays as it is, and the migration runs after it.
+local RENAMES_GOLD = {
+	importLegacy = function(value)
+		return { gold = value }
+	end,
+	migrateImports = "gold becomes coins",
+	migrations = {
+		{
+			name = "gold becomes coins",
+			migrate = function(data)
+				data.coins, data.gold = data.gold or data.coins, nil
+				return data
+			end,
+		},
+	},
+}
+
+local migrateLater = Live.scenario(function(cloud)
 	storeCoins(cloud, { 100, 100, 5000, 100 })
 	local old = Live.startDriver(cloud, {
 		defaults = { gold = 0 },
@@ -100,7 +117,7 @@ local migrateLater = Live.scenario(function(cloud, language)
 	}, IN_GOLD)
 	Regulars.play(old, "gold")
 	old.trade(old.join(1), old.join(2), 30, "gold")
-	local new = Live.startSample(cloud, language, "laterMigration")
+	local new = Live.startDriver(cloud, RENAMES_GOLD)
 	old.leave(1)
 	new.trade(new.join(1), new.join(3), 10)
 	-- The old server still imports, and takes newcomers.
@@ -109,21 +126,19 @@ local migrateLater = Live.scenario(function(cloud, language)
 	new.earn(new.join(6), 9)
 	old.crash()
 	new.server:close()
-	local last = Live.startSample(cloud, language, "laterMigration")
+	local last = Live.startDriver(cloud, RENAMES_GOLD)
 	return `{last.coinsOf(1, 2, 3, 4, 5, 6)}; {Regulars.revisit(last)}`
 end)
 
 return function()
-	for _, language in Live.LANGUAGES do
-		it(`an import from plain DataStores keeps every coin only if the old servers are closed ({language})`, function()
-			expect(importPlain(language, true)).to.equal(`60 140 100 7; {IMPORTED_REGULARS}`)
-			expect(importPlain(language, false)).to.equal(`0 140 100 7; {IMPORTED_REGULARS}`)
-		end)
+	it("an import from plain DataStores keeps every coin only if the old servers are closed", function()
+		expect(importPlain(true)).to.equal(`60 140 100 7; {IMPORTED_REGULARS}`)
+		expect(importPlain(false)).to.equal(`0 140 100 7; {IMPORTED_REGULARS}`)
+	end)
 
-		it(`a later migration reaches a returning player ({language})`, function()
-			expect(migrateLater(language)).to.equal(`60 130 5010 101 7 9; {Regulars.report()}`)
-		end)
-	end
+	it("a later migration reaches a returning player", function()
+		expect(migrateLater()).to.equal(`60 130 5010 101 7 9; {Regulars.report()}`)
+	end)
 
 	it("purchaseIds is no option of the driver", function()
 		expect(string.find(createWithPurchaseIds(), "purchaseIds", 1, true)).to.be.ok()

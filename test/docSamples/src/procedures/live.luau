@@ -4,7 +4,7 @@ local Features = require(script.Parent.features)
 
 local GAME = "ServerScriptService/Game"
 -- BEFORE is a full hour, as in the sample that repairs a migration.
-local Live = { HOUR = 3600, BEFORE = 1797516000, LANGUAGES = { "ts", "luau" } }
+local Live = { HOUR = 3600, BEFORE = 1797516000 }
 
 -- Returns a function that plays `scenario` on a new cloud. It ends the servers afterwards, because they would
 -- otherwise run through the waits of the spec's next cloud.
@@ -94,15 +94,15 @@ local function hostOf(cloud, server, Baton, sample, version)
 end
 
 -- Starts a server with a sample of test/node/integration/docs/procedures.ts. Returns the server and the sample's names.
-function Live.loadSample(cloud, language, name, isStudio)
+function Live.loadSample(cloud, name, isStudio)
 	local server = cloud:startServer({ scripts = false, isStudio = isStudio })
-	return server, server:require(`{GAME}/procedures/{language}/{name}`)
+	return server, server:require(`{GAME}/procedures/samples/{name}`)
 end
 
 -- Starts a server that loads its players with a sample's `playerData`.
-function Live.startSample(cloud, language, name, version)
-	local server, sample = Live.loadSample(cloud, language, name)
-	local Baton = server:require(if language == "ts" then `{GAME}/library` else "ServerScriptService/Baton")
+function Live.startSample(cloud, name, version)
+	local server, sample = Live.loadSample(cloud, name)
+	local Baton = server:require("ServerScriptService/Baton")
 	return hostOf(cloud, server, Baton, sample, version)
 end
 

@@ -1,4 +1,4 @@
--- Follows "Change the format" of docs/lockless.md, and shows what a migration would lose instead.
+-- Follows "Change the format" of docs/shared-keys.md, and shows what a migration would lose instead.
 local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)
@@ -10,13 +10,10 @@ local function addLevel(data)
 	return data
 end
 
--- Starts a server with the page's sample. Without a language, it adds the field by a migration instead.
-local function startNew(cloud, language)
+-- Starts a server that adds the field with a default, and if `migrates` is true also with a migration.
+local function startNew(cloud, migrates)
 	local function guilds(host)
-		if language then
-			return host.server:require(`ServerScriptService/Game/procedures/{language}/locklessField`).guilds
-		end
-		local migrations = { { name = "add levels", migrate = addLevel } }
+		local migrations = if migrates then { { name = "add levels", migrate = addLevel } } else nil
 		return Features.newGuilds(host.Baton, { defaults = { bank = 0, level = 1 }, migrations = migrations })
 	end
 	return Live.startDriver(cloud, nil, { guilds = guilds })
@@ -32,7 +29,7 @@ local function add(host, field, amount)
 	end)
 end
 
-local changeFormat = Live.scenario(function(cloud, language, closesOldServers)
+local changeFormat = Live.scenario(function(cloud, migrates, closesOldServers)
 	local old = Live.startDriver(cloud)
 	Live.payVeterans(old, 2)
 	Regulars.play(old)
@@ -41,10 +38,10 @@ local changeFormat = Live.scenario(function(cloud, language, closesOldServers)
 		old.server:close()
 		cloud:wait(60)
 	end
-	local new = startNew(cloud, language)
+	local new = startNew(cloud, migrates)
 	add(new, "level", 2)
 
-	local busy = if closesOldServers then startNew(cloud, language) else old
+	local busy = if closesOldServers then startNew(cloud, migrates) else old
 	busy.trade(busy.join(1), busy.join(2), 10)
 	busy.earn(busy.join(3), 7)
 	local first = add(busy, "bank", 20)
@@ -53,7 +50,7 @@ local changeFormat = Live.scenario(function(cloud, language, closesOldServers)
 	local second = add(busy, "bank", 400)
 	busy.server:close()
 
-	local last = startNew(cloud, language)
+	local last = startNew(cloud, migrates)
 	local guild = last.server:run(function()
 		return last.guilds:peek(GUILD):unwrap()
 	end)
@@ -66,14 +63,12 @@ return function()
 	end
 	local WHOLE = withBank(523, "queued")
 
-	for _, language in Live.LANGUAGES do
-		it(`a new default of a lockless key keeps the edits of old servers ({language})`, function()
-			expect(changeFormat(language, false)).to.equal(WHOLE)
-		end)
-	end
+	it("a new default of a lockless key keeps the edits of old servers", function()
+		expect(changeFormat(false, false)).to.equal(WHOLE)
+	end)
 
 	it("a migration of a lockless key keeps every edit only if the old servers are closed", function()
-		expect(changeFormat(nil, true)).to.equal(WHOLE)
-		expect(changeFormat(nil, false)).to.equal(withBank(103, "outdated"))
+		expect(changeFormat(true, true)).to.equal(WHOLE)
+		expect(changeFormat(true, false)).to.equal(withBank(103, "outdated"))
 	end)
 end

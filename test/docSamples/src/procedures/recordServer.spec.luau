@@ -1,4 +1,4 @@
--- Follows the procedures of docs/record-server.md in the game. operations.long.test.ts runs the page's shell commands.
+-- Follows the procedures of server/record-server.md in the game. operations.long.test.ts runs the page's shell commands.
 local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)
@@ -30,13 +30,13 @@ local function guildsOnRecordServer(host)
 	return Features.newGuilds(host.Baton, { backend = host.sample.backend })
 end
 
-local function start(cloud, language, name)
-	return Live.startSample(cloud, language, name, { guilds = guildsOnRecordServer })
+local function start(cloud, name)
+	return Live.startSample(cloud, name, { guilds = guildsOnRecordServer })
 end
 
-local restoreBackup = Live.scenario(function(cloud, language)
+local restoreBackup = Live.scenario(function(cloud)
 	local database = serveRecords(cloud)
-	local host, crashing = start(cloud, language, "newGame"), start(cloud, language, "newGame")
+	local host, crashing = start(cloud, "newGame"), start(cloud, "newGame")
 	Live.payVeterans(host, 3)
 	Regulars.play(host)
 	local ann, bob, cid = host.join(1), host.join(2), crashing.join(3)
@@ -56,7 +56,7 @@ local restoreBackup = Live.scenario(function(cloud, language)
 	host.server:close()
 	cloud:wait(60)
 	database.rows = backup
-	local last = start(cloud, language, "newGame")
+	local last = start(cloud, "newGame")
 	return `{last.coinsOf(1, 2, 3, 4)}; {Regulars.revisit(last)}`
 end)
 
@@ -64,7 +64,7 @@ end)
 -- coins to user 2.
 local restoreAfterFailure = Live.scenario(function(cloud, age)
 	local database = serveRecords(cloud)
-	local host = start(cloud, "luau", "newGame")
+	local host = start(cloud, "newGame")
 	Live.payVeterans(host, 2)
 	local ann, bob = host.join(1), host.join(2)
 	local backup = table.clone(database.rows)
@@ -80,15 +80,13 @@ local restoreAfterFailure = Live.scenario(function(cloud, age)
 	host.server:close()
 	cloud:wait(60)
 	database.rows = backup
-	return start(cloud, "luau", "newGame").coinsOf(1, 2)
+	return start(cloud, "newGame").coinsOf(1, 2)
 end)
 
 return function()
-	for _, language in Live.LANGUAGES do
-		it(`a backup of a running game keeps its trades whole, but has no scores ({language})`, function()
-			expect(restoreBackup(language)).to.equal(`70 130 100 0; {Regulars.report({ score = 65 })}`)
-		end)
-	end
+	it("a backup of a running game keeps its trades whole, but has no scores", function()
+		expect(restoreBackup()).to.equal(`70 130 100 0; {Regulars.report({ score = 65 })}`)
+	end)
 
 	it("a backup splits a transfer from after the database's failure, unless it is 15 minutes older", function()
 		expect(restoreAfterFailure(300)).to.equal("100 150")

@@ -1,4 +1,4 @@
--- Follows "After a migration that has destroyed data" of docs/incidents.md, and the advice that it replaced.
+-- Follows "After a migration that has destroyed data" of example/recipes.md, and the advice that it replaced.
 local Features = require(script.Parent.features)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)
@@ -81,9 +81,9 @@ local function coinsAfterRepair(host, ...)
 	return host.coinsOf(...)
 end
 
-local repair = Live.scenario(function(cloud, language)
+local repair = Live.scenario(function(cloud)
 	local faulty = damage(cloud)
-	local host = Live.startSample(cloud, language, "repair", GUARDED)
+	local host = Live.startSample(cloud, "repair", GUARDED)
 	host.trade(joinSound(host, 1), joinSound(host, 3), 10)
 	host.earn(joinSound(host, 5), 9)
 	-- A repaired player visits a faulty server that has not restarted yet.
@@ -93,15 +93,15 @@ local repair = Live.scenario(function(cloud, language)
 	host.crash()
 
 	cloud:wait(48 * HOUR)
-	local later = Live.startSample(cloud, language, "repairAndMigration", GUARDED)
+	local later = Live.startSample(cloud, "repairAndMigration", GUARDED)
 	return `{coinsAfterRepair(later, 1, 2, 3, 4, 5)}; {Regulars.revisit(later)}`
 end)
 
 -- The victim 1 and the newcomer 4 each get a compensation before they return, and a receipt at their first join.
-local compensate = Live.scenario(function(cloud, language, version)
+local compensate = Live.scenario(function(cloud, version)
 	damage(cloud).server:close()
 	cloud:wait(120)
-	local host = Live.startSample(cloud, language, "repair", version)
+	local host = Live.startSample(cloud, "repair", version)
 	local function sendAll()
 		host.pay(1, 500, "sorry")
 		host.pay(4, 500, "sorry")
@@ -114,9 +114,9 @@ local compensate = Live.scenario(function(cloud, language, version)
 	return host.coinsOf(1, 4)
 end)
 
-local joinWithOldCheck = Live.scenario(function(cloud, language)
+local joinWithOldCheck = Live.scenario(function(cloud)
 	damage(cloud).server:close()
-	return Live.startSample(cloud, language, "repairWithOldCheck", GUARDED).coinsOf(1, 3, 4)
+	return Live.startSample(cloud, "repairWithOldCheck", GUARDED).coinsOf(1, 3, 4)
 end)
 
 local function restoreUnreturned(host)
@@ -137,9 +137,9 @@ local function restoreUnreturned(host)
 end
 
 -- User 1 is repaired and plays on. The others return when their versions have expired.
-local returnLate = Live.scenario(function(cloud, language, restoresUnreturned)
+local returnLate = Live.scenario(function(cloud, restoresUnreturned)
 	damage(cloud).server:close()
-	local host = Live.startSample(cloud, language, "repair", GUARDED)
+	local host = Live.startSample(cloud, "repair", GUARDED)
 	host.earn(joinSound(host, 1), 5)
 	host.leave(1)
 	if restoresUnreturned then
@@ -149,7 +149,7 @@ local returnLate = Live.scenario(function(cloud, language, restoresUnreturned)
 	end
 	host.server:close()
 	cloud:wait(31 * 24 * HOUR)
-	return coinsAfterRepair(Live.startSample(cloud, language, "repair", GUARDED), 1, 2, 3, 4)
+	return coinsAfterRepair(Live.startSample(cloud, "repair", GUARDED), 1, 2, 3, 4)
 end)
 
 local revertAndRestore = Live.scenario(function(cloud)
@@ -163,26 +163,24 @@ local revertAndRestore = Live.scenario(function(cloud)
 end)
 
 return function()
-	for _, language in Live.LANGUAGES do
-		it(`the repair of a migration restores each victim once, and can stay in the game ({language})`, function()
-			-- The faulty version's score stays until the member is restored.
-			expect(repair(language)).to.equal(`61 130 110 7 9; {Regulars.report({ score = 0 })}`)
-		end)
+	it("the repair of a migration restores each victim once, and can stay in the game", function()
+		-- The faulty version's score stays until the member is restored.
+		expect(repair()).to.equal(`61 130 110 7 9; {Regulars.report({ score = 0 })}`)
+	end)
 
-		it(`compensations and receipts survive the repair only if they throw until then ({language})`, function()
-			expect(compensate(language, GUARDED)).to.equal("670 607")
-			expect(compensate(language, UNGUARDED)).to.equal("70 600")
-		end)
+	it("compensations and receipts survive the repair only if they throw until then", function()
+		expect(compensate(GUARDED)).to.equal("670 607")
+		expect(compensate(UNGUARDED)).to.equal("70 600")
+	end)
 
-		it(`the old version's check locks out the victims and the newcomers ({language})`, function()
-			expect(joinWithOldCheck(language)).to.equal("invalid_data 100 invalid_data")
-		end)
+	it("the old version's check locks out the victims and the newcomers", function()
+		expect(joinWithOldCheck()).to.equal("invalid_data 100 invalid_data")
+	end)
 
-		it(`a list of the keys finds the victims who do not return in time ({language})`, function()
-			expect(returnLate(language, true)).to.equal("75 130 100 7")
-			expect(returnLate(language, false)).to.equal("75 0 100 7")
-		end)
-	end
+	it("a list of the keys finds the victims who do not return in time", function()
+		expect(returnLate(true)).to.equal("75 130 100 7")
+		expect(returnLate(false)).to.equal("75 0 100 7")
+	end)
 
 	it("publishing the old version after a faulty migration locks out those who have joined since", function()
 		expect(revertAndRestore()).to.equal("70 outdated")

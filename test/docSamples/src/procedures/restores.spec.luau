@@ -1,4 +1,4 @@
--- Follows "Clean up after an exploit" of docs/incidents.md and "Rollback" of docs/support.md, and the advice that
+-- Follows "Clean up after an exploit" of server/admin-cli.md and "Rollback" of docs/support.md, and the advice that
 -- they replaced.
 local DropInHost = require(script.Parent.dropInHost)
 local Features = require(script.Parent.features)
@@ -56,10 +56,10 @@ local function toTime(time)
 	end
 end
 
-local function bySample(language)
+local function bySample()
 	return function(cloud, userId)
 		local desk = Live.startDriver(cloud)
-		local rollBack = desk.server:require(`ServerScriptService/Game/procedures/{language}/rollback`)
+		local rollBack = desk.server:require("ServerScriptService/Game/procedures/samples/rollback")
 		desk.server:run(function()
 			rollBack(desk.driver, userId)
 		end)
@@ -131,7 +131,7 @@ local followSteps = Live.scenario(function(cloud, omits)
 end)
 
 -- A gift for a ProfileStore player waits, and an importing driver rolls them back to before it.
-local restoreUnimported = Live.scenario(function(cloud, language, restores)
+local restoreUnimported = Live.scenario(function(cloud, restores)
 	Live.waitUntil(cloud, BEFORE - 120)
 	local old = DropInHost.start(cloud, { isOriginal = true })
 	Live.payVeterans(old, 1)
@@ -140,7 +140,7 @@ local restoreUnimported = Live.scenario(function(cloud, language, restores)
 		assert(old.store:MessageAsync("1", { type = "grant", value = 500 }))
 	end)
 	old.server:close()
-	local host = Live.startSample(cloud, language, "importingDriver")
+	local host = Live.startSample(cloud, "importingDriver")
 	if restores then
 		restore(host, 1, BEFORE):unwrap()
 	end
@@ -153,16 +153,14 @@ return function()
 	end
 	local CLEAN = afterCleanUp("100 100 100 7")
 
-	for _, language in Live.LANGUAGES do
-		it(`the rollback sample undoes an exploit of banned accounts ({language})`, function()
-			expect(cleanUp(bySample(language), true)).to.equal(CLEAN)
-		end)
+	it("the rollback sample undoes an exploit of banned accounts", function()
+		expect(cleanUp(bySample(), true)).to.equal(CLEAN)
+	end)
 
-		it(`a restore of a player who is not imported yet takes back their waiting gift ({language})`, function()
-			expect(restoreUnimported(language, false)).to.equal("600")
-			expect(restoreUnimported(language, true)).to.equal("100")
-		end)
-	end
+	it("a restore of a player who is not imported yet takes back their waiting gift", function()
+		expect(restoreUnimported(false)).to.equal("600")
+		expect(restoreUnimported(true)).to.equal("100")
+	end)
 
 	it("a restore to the middle of an hour can undo only one side of a trade", function()
 		expect(cleanUp(toTime(BEFORE), true)).to.equal(CLEAN)

@@ -12,7 +12,7 @@ const built = await builtServer();
 
 /** The arguments of each restore in "Clean up after an exploit", with `time` in place of the page's. */
 function restoresOfPage(time: Date): Array<Array<string>> {
-	const [steps] = readFileSync(fromRoot("docs", "incidents.md"), "utf8").split("## After a migration");
+	const [, steps] = readFileSync(fromRoot("server", "admin-cli.md"), "utf8").split("### Clean up after an exploit");
 	const commands = steps!.match(/(?<=^npx baton )restore.*/gm)!;
 	return commands.map((command) => command.replace("2026-12-17T14:00Z", time.toISOString()).split(" "));
 }

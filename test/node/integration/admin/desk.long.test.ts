@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
@@ -77,7 +77,7 @@ test("the admin CLI and the manual's bot send messages through Open Cloud", asyn
 		assert.match((await baton("look", "8", "--fresh")).output, /did not save on request/);
 		assert.ok(double.messages.length > published);
 
-		await checkBot(env);
+		await checkSample(env);
 		assert.deepEqual(
 			stored().Meta.Inbox?.map(({ Name }) => Name),
 			["grant", "grant"],
@@ -110,44 +110,14 @@ test("Desk sends, restores and erases on the record server", async () => {
 	await desk.close();
 });
 
-/** What stands for Discord's library: one member calls the bot's command, then the process ends. */
-const DISCORD = `export const Events = { ClientReady: "ready", InteractionCreate: "call" };
-export const MessageFlags = {};
-export const ApplicationCommandOptionType = {};
-export class Client {
-	handlers = {};
-	application = { commands: { set: async () => {} } };
-	on(name, handler) {
-		this.handlers[name] = handler;
-		return this;
-	}
-	async login() {
-		await this.handlers.ready?.(this);
-		const numbers = { user: 7, coins: 20 };
-		await this.handlers.call({
-			id: "1",
-			isChatInputCommand: () => true,
-			deferReply: async () => {},
-			editReply: async (text) => console.log(text),
-			options: { getInteger: (name) => numbers[name] },
-		});
-		process.exit();
-	}
-}
-`;
-
-async function checkBot(env: NodeJS.ProcessEnv): Promise<void> {
-	const page = "docs/admin-cli.md";
-	const [bot] = blocksOf(page, readFileSync(fromRoot(page), "utf8"), "js");
-	const library = join(folder, "node_modules", "discord.js");
-	mkdirSync(library, { recursive: true });
-	writeFileSync(join(library, "package.json"), '{ "type": "module", "main": "index.js" }');
-	writeFileSync(join(library, "index.js"), DISCORD);
+async function checkSample(env: NodeJS.ProcessEnv): Promise<void> {
+	const page = "server/admin-cli.md";
+	const [sample] = blocksOf(page, readFileSync(fromRoot(page), "utf8"), "js");
 	// The address of the double is not for readers.
-	const code = bot!.code
+	const code = sample!.code
 		.replace('"@rbxts/baton-server"', '"./desk.js"')
 		.replace("openCloud: {", "openCloud: { url: process.env.ROBLOX_OPEN_CLOUD_URL,");
-	writeFileSync(join(folder, "bot.js"), code);
-	const { code: exit, output } = await runNode([join(folder, "bot.js")], { env, cwd: folder });
-	assert.equal(`${exit} ${output}`, "0 Player 7 gets 20 coins.\n");
+	writeFileSync(join(folder, "grant.js"), code);
+	const { code: exit, output } = await runNode([join(folder, "grant.js")], { env, cwd: folder });
+	assert.equal(`${exit} ${output}`, "0 ");
 }

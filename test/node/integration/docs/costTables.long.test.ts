@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { staleTableIn } from "../../../../tools/bench/document.ts";
+import { RESULTS_PAGE, staleTableIn } from "../../../../tools/bench/document.ts";
 import { playBench, playReplay } from "../../../../tools/bench/play.ts";
 import { benchMarkdown } from "../../../../tools/bench/show.ts";
 import { type CrashResult, HEADLINE, playJobs } from "../../../../tools/bench/workloads.ts";
@@ -37,12 +37,12 @@ test("a crash in the pet game costs no more than the README says", async () => {
 });
 
 test("the cost tables in the docs match the benchmark", async () => {
-	for (const [page, what, play] of [
-		["docs/benchmarks.md", "the replay", playReplay],
-		["docs/internals/benchmarks.md", "the requests and waits", playBench],
+	for (const [what, play] of [
+		["the replay", playReplay],
+		["the requests and waits", playBench],
 	] as const) {
 		const tables = benchMarkdown(await play(place, { seed: 1, onProgress: () => {}, onLog: () => {} }));
-		const problem = staleTableIn(page, what, tables);
+		const problem = staleTableIn(RESULTS_PAGE, what, tables);
 		if (problem !== undefined) throw new Error(problem);
 	}
 });

@@ -10,7 +10,7 @@ import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel } from "../builds.ts";
 import { PETS_CHAOS } from "./chaosSamples.ts";
 
-test("the action of docs/chaos.md that sells the offered pet finds a check before the trade", async () => {
+test("the action of kit/chaos.md that sells the offered pet finds a check before the trade", async () => {
 	await makeTestPlace();
 	const game = tempFolder();
 	const service = { $path: "src", Baton: { $path: await builtModel(tempFolder()) } };

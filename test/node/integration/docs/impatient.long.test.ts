@@ -76,7 +76,7 @@ function exampleSources(): Record<string, string> {
 
 test("every sample that spends, gives or migrates something survives an impatient player, and every procedure a live game", async () => {
 	const packed = await packedPackages();
-	const sources = { ...exampleSources(), ...originalSources() };
+	const sources = { ...exampleSources(), ...originalSources(), ...procedureSources() };
 	for (const [language, inScene, whole] of [
 		["ts", typeScriptModule, wholeTypeScript],
 		["luau", luauModule, wholeLuau],
@@ -93,7 +93,6 @@ test("every sample that spends, gives or migrates something survives an impatien
 		for (const { name, code, exported } of migrationSamples(language)) {
 			sources[`migrations/${language}/${name}.${language}`] = whole(code, [exported]);
 		}
-		Object.assign(sources, procedureSources(language));
 	}
 	await makeModel(packed.folder);
 	const { game } = await makeGame(packed, ["test", "docSamples"], sources);

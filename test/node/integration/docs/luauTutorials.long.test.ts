@@ -2,7 +2,7 @@ import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { copyFolder } from "../../../../kit/host/copyFolder.js";
-import { blocksOf, growingPrograms, showingStep, textOfProgram } from "../../../../tools/docs/blocks.ts";
+import { blocksOf, growingPrograms, textOfProgram } from "../../../../tools/docs/blocks.ts";
 import { StepFailure } from "../../../../tools/lib/failure.ts";
 import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { fromRoot } from "../../../../tools/lib/root.ts";
@@ -25,6 +25,18 @@ remote.OnServerEvent:Connect(function(player, userId, coins)
 	local friend = game.Players:GetPlayerByUserId(userId)
 	if friend then give(player, friend, coins) end
 end)`;
+
+/** The page's fix, which it describes in words. */
+const GIVE_BY_TRADE = `local function give(player, friend, coins)
+	local mine, theirs = playerData:profileOf(player), playerData:profileOf(friend)
+	if not mine or not theirs or coins <= 0 or coins % 1 ~= 0 then return end
+	Baton.trade(mine, theirs, Baton.editing(function(from, to)
+		if from.coins < coins then return false end
+		from.coins -= coins
+		to.coins += coins
+		return true
+	end))
+end`;
 
 const luauOf = (page: string): ReadonlyArray<string> =>
 	blocksOf(page, readFileSync(fromRoot(page), "utf8"), "luau").map(({ code }) => `${code}\n`);
@@ -57,12 +69,12 @@ async function expectKit(
 test("the Luau game of docs/testing.md fails, and passes after the page's fix", async () => {
 	const game = newGame();
 	const page = "docs/testing.md";
-	const [coinsSpec, fixed, screenSpec] = luauOf(page);
+	const [coinsSpec, screenSpec] = luauOf(page);
 	const first = textOfProgram(growingPrograms("luau").at(-1)!);
 	writeGame(game, { "src/main.server.luau": first, "src/coins.spec.luau": coinsSpec! });
 	await expectKit(page, ["test", projectOf(game)], 1, 'got "Ann has 30 coins"');
 	writeGame(game, {
-		"src/main.server.luau": fixed! + showingStep("luau"),
+		"src/main.server.luau": first.replace('profile:increment("coins", 10)', ""),
 		"src/screen.spec.luau": screenSpec!,
 	});
 	await expectKit(page, ["test", projectOf(game), "--strict"], 0, "2 passed, 0 failed");
@@ -71,11 +83,11 @@ test("the Luau game of docs/testing.md fails, and passes after the page's fix", 
 test("the Luau game of docs/chaos.md breaks a rule, and keeps it after the page's fix", async () => {
 	const game = newGame();
 	const page = "docs/chaos.md";
-	const [faulty, chaos, mended] = luauOf(page);
+	const [faulty, chaos] = luauOf(page);
 	const search = ["chaos", projectOf(game), "--games", "12", "--whole"];
 	writeGame(game, { "src/Data.luau": DATA, "src/chaos.luau": chaos!, "src/main.server.luau": withRemote(faulty!) });
 	await expectKit(page, search, 1, "Broken: no coin is made or lost");
-	writeGame(game, { "src/main.server.luau": withRemote(mended!) });
+	writeGame(game, { "src/main.server.luau": withRemote(GIVE_BY_TRADE) });
 	await expectKit(page, search, 0, "every rule was kept");
 });
 
@@ -158,9 +170,9 @@ for (const [call, library] of Object.entries(COMMITS)) {
 /** The page's action plays the window of `test/tutorials`, which copies each pet without this line. */
 const TAKES_PET = "table.remove(from.pets, index)";
 
-test("the action of docs/chaos.md finds a dupe in a faulty trade window", async () => {
+test("the action of kit/chaos.md finds a dupe in a faulty trade window", async () => {
 	const game = newGame();
-	const page = "docs/chaos.md";
+	const page = "kit/chaos.md";
 	const script = "src/Window.server.luau";
 	copyFolder(fromRoot("test", "tutorials", "tradeWindow"), join(game, "src"));
 	writeGame(game, PETS_CHAOS);

@@ -12,7 +12,7 @@ export interface MigrationSample {
 
 /** Every block with a migration, for `test/docSamples/src/fields.spec.ts`. Throws if one cannot be run. */
 export function migrationSamples(language: "ts" | "luau"): Array<MigrationSample> {
-	const blocks = [...pages(), "kit/README.md", "server/README.md"].flatMap((page) => blocksIn(page, language));
+	const blocks = pages().flatMap((page) => blocksIn(page, language));
 	return blocks
 		.filter(({ code }) => /\bmigrate\b/.test(code))
 		.map(({ page, line, code }) => {

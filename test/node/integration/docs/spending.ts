@@ -1,15 +1,16 @@
 import { StepFailure } from "../../../../tools/lib/failure.ts";
 import {
+	blocksIn,
 	type CodeBlock,
 	GROWING_PAGE,
 	growingPrograms,
 	GROWN_PAGE,
 	singleBlocks,
 	textOfProgram,
-	WINDOW_PAGE,
+	WINDOW_FOLDER,
 } from "../../../../tools/docs/blocks.ts";
 
-/** Names a block in both languages. */
+/** Names a block in each language that its page has. */
 interface Place {
 	readonly page: string;
 	/** Matches that block of the page, and no other that changes data. */
@@ -26,15 +27,14 @@ export interface SpendingExample extends Place {
 	readonly exports?: ReadonlyArray<string>;
 	/** It has no driver of players, so only that spec plays it. */
 	readonly hasNoScene?: true;
-	/** The page shows it in this language only. */
-	readonly only?: "ts" | "luau";
 }
 
 const WHOLE = /^/;
-const ESCROW = "docs/escrow.md";
+const ESCROW = "docs/shared-keys.md";
 const RECIPES = "docs/recipes.md";
+const MORE_RECIPES = "example/recipes.md";
 const IMPORTING = "docs/importing.md";
-const STORES = "docs/state-stores.md";
+const STORES = "example/state-stores.md";
 const GIVE = "give(player, friend, 60)";
 
 /** Each with a driver of players has a scene of the same name in `test/docSamples/src/docScenes.ts`. */
@@ -46,21 +46,13 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 	buySword: { page: "docs/editing.md", has: /"sword"/, clickFrom: WHOLE },
 	earn: { page: "docs/editing.md", has: /old\.coins/, clickFrom: WHOLE },
 	sellById: { page: "docs/editing.md", has: /function cashIn/, call: 'cashIn(owner, "Rex")' },
-	theft: { page: GROWN_PAGE, has: /function stealPet/, exports: ["stealPet"], hasNoScene: true },
+	theft: { page: RECIPES, has: /function stealPet/, exports: ["stealPet"], hasNoScene: true },
 	dailyReward: { page: RECIPES, has: /function claimDaily/, exports: ["claimDaily"], hasNoScene: true },
-	luauFlags: { page: RECIPES, has: /SHARES/, exports: ["isOn", "refresh", "set"], hasNoScene: true, only: "luau" },
 	faultyGift: { page: "docs/chaos.md", has: /save\(\).*mine.(update|edit)/s, call: GIVE },
-	mendedGift: { page: "docs/chaos.md", has: /trade\(/, call: GIVE },
 	sellAsync: {
 		page: "docs/from-profilestore.md",
 		has: /function sellPet/,
 		exports: ["store", "sellPet"],
-		hasNoScene: true,
-	},
-	mailAsync: {
-		page: "docs/from-profilestore.md",
-		has: /function mailPet/,
-		exports: ["store", "mailPet"],
 		hasNoScene: true,
 	},
 	guildBank: {
@@ -76,103 +68,84 @@ const EXAMPLES: Readonly<Record<string, SpendingExample>> = {
 		exports: ["playerData", "buyCrown"],
 	},
 	market: {
-		page: "example/market.md",
+		page: "example/market.luau",
 		has: /function listItem/,
 		call: 'listItem(player, "only", 30)',
 		exports: ["playerData", "listItem", "buyItem", "unlistItem", "collectCoins"],
 	},
-	counter: { page: ESCROW, has: /function countDragon/, exports: ["countDragon", "allDragons"], hasNoScene: true },
-	dropInBank: { page: ESCROW, has: /ProfileStore\.New/, exports: ["store", "donate"], hasNoScene: true },
-	fillBank: { page: "docs/lockless.md", has: /Guild_7/, clickFrom: /Guild_7/ },
+	fillBank: { page: ESCROW, has: /Guild_7/, clickFrom: /Guild_7/ },
 	payOnce: { page: "docs/messages.md", has: /payment.send/, clickFrom: /payment.send/ },
 	buyListing: { page: "docs/messages.md", has: /listing/, clickFrom: WHOLE },
 	receipts: { page: "docs/purchases.md", has: /^(?![^]*onGranted)[^]*ProcessReceipt/ },
-	boundReceipts: { page: RECIPES, has: /boundReceipts/ },
 	giftedProduct: { page: RECIPES, has: /function sendGift/, exports: ["playerData", "sendGift"], hasNoScene: true },
 	offlineEarnings: { page: RECIPES, has: /lastSeen/, exports: ["playerData"], hasNoScene: true },
 	saveSlots: {
-		page: RECIPES,
+		page: "example/saveSlots.luau",
 		has: /function openSlot/,
 		exports: ["playerData", "openSlot", "slots"],
 		hasNoScene: true,
 	},
-	shutdown: { page: RECIPES, has: /BindToClose/, exports: ["openArena", "refund"], hasNoScene: true },
-	monitoring: { page: "docs/monitoring.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
+	shutdown: { page: "example/shutdown.luau", has: /BindToClose/, exports: ["openArena", "refund"], hasNoScene: true },
+	monitoring: { page: "docs/outages.md", has: /function canTrade/, exports: ["canTrade"], hasNoScene: true },
 	transfer: { page: "docs/edits-in-depth.md", has: /function collect/, exports: ["collect"], hasNoScene: true },
-	sellAll: { page: "docs/edits-in-depth.md", has: /function sellAll/, exports: ["sellAll"], hasNoScene: true },
 	helpers: { page: "docs/edits-in-depth.md", has: /function award/, exports: ["playerData"], hasNoScene: true },
 	onGranted: { page: "docs/purchases.md", has: /bought product/, exports: ["playerData"], hasNoScene: true },
 	guildProduct: {
-		page: RECIPES,
+		page: MORE_RECIPES,
 		has: /function payGuild/,
 		exports: ["playerData", "guilds"],
 		hasNoScene: true,
 	},
 	plots: {
-		page: RECIPES,
+		page: MORE_RECIPES,
 		has: /function eraseUser/,
 		exports: ["playerData", "plots", "eraseUser"],
 		hasNoScene: true,
 	},
-	finalEdit: { page: "docs/sessions.md", has: /function collectAtEnd/, exports: ["collectAtEnd"], hasNoScene: true },
 	starterItem: { page: "docs/migrations.md", has: /isNew/, exports: ["playerData"], hasNoScene: true },
 	weeklyWins: {
-		page: "docs/leaderboards.md",
+		page: MORE_RECIPES,
 		has: /weeklyWins/,
 		exports: ["playerData", "winners"],
 		hasNoScene: true,
 	},
 	setCoins: { page: "docs/support.md", has: /edit.send/, clickFrom: /edit.send/ },
-	withoutKit: { page: "docs/internals/tools.md", has: /MemoryRecords/, exports: ["startServer"], hasNoScene: true },
 	deposit: { page: "docs/transactions.md", has: /data\.bank/, clickFrom: WHOLE },
 	sharedRecords: {
-		page: "docs/from-the-drop-in.md",
+		page: "docs/from-profilestore.md",
 		has: /StartSessionAsync[^]*shareWith/,
 		exports: ["playerData"],
 		hasNoScene: true,
 	},
-	ownMigrations: {
-		page: "docs/from-the-drop-in.md",
-		has: /shareWith[^]*fill/,
-		exports: ["playerData"],
-		hasNoScene: true,
-	},
 	profileImport: { page: IMPORTING, has: /fromProfileStore\(/, exports: ["playerData"], hasNoScene: true },
-	lapis: { page: IMPORTING, has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
+	lapis: { page: "example/import-formats.md", has: /fromLapis/, exports: ["playerData"], hasNoScene: true },
 	lyra: {
-		page: "docs/internals/imports.md",
+		page: "example/lyra.luau",
 		has: /txPatch/,
 		exports: ["playerData", "steps"],
 		hasNoScene: true,
-		only: "luau",
 	},
 	reflex: {
 		page: STORES,
 		has: /rbxts\/reflex/,
 		exports: ["playerData", "store", "original"],
 		hasNoScene: true,
-		only: "ts",
 	},
 	charm: {
 		page: STORES,
 		has: /rbxts\/charm/,
 		exports: ["playerData", "saves", "shown"],
 		hasNoScene: true,
-		only: "ts",
 	},
 };
 
 const NOT_PLAYED: ReadonlyArray<Place> = [
 	// These neither spend nor give.
-	{ page: "docs/values.md", has: /hotbar/ },
+	{ page: "docs/edits-in-depth.md", has: /hotbar/ },
 	{ page: "docs/editing.md", has: /"steps"/ },
-	{ page: "docs/recipes.md", has: /SHARES/ },
-	{ page: "docs/support.md", has: /bannedUntil/ },
-	// A counter in a form that needs Flamework. A spec of the recipes plays it.
-	{ page: "docs/recipes.md", has: /VisitCounter/ },
 	// The specs of their procedures play these.
-	{ page: "docs/incidents.md", has: /isSound/ },
-	{ page: "docs/from-the-drop-in.md", has: /receiveShared/ },
+	{ page: MORE_RECIPES, has: /isSound/ },
+	{ page: "docs/from-profilestore.md", has: /receiveShared/ },
 ];
 
 const CHANGES_DATA =
@@ -184,8 +157,22 @@ const COPIES_DATA = /from(Lapis|ProfileStore)\(|shareWith|txPatch|shown = atom/;
 /** A table that does not begin with the old fields. As new data it erases them, and only playing it can tell. */
 const RETURNS_FRESH_TABLE = /(=> \(|return )\{(?!\s*\.\.\.)/;
 
-/** tradeWindow.long.test.ts plays the blocks of its page, and chaosFarm.long.test.ts the farm's module "chaos". */
-const hasOwnTest = (page: string, code: string): boolean => page === WINDOW_PAGE || code.includes("entriesOf");
+/** tradeWindow.long.test.ts plays the trade window, and chaosFarm.long.test.ts the farm's module "chaos". */
+const hasOwnTest = (page: string, code: string): boolean =>
+	page.startsWith(WINDOW_FOLDER) || code.includes("entriesOf");
+
+/** The first pages show each sample in both languages, and the state stores need TypeScript. All else is in Luau. */
+function languagesOf(page: string): ReadonlyArray<string> {
+	if (page === STORES) return ["ts"];
+	return blocksIn(page, "ts").length > 0 ? ["ts", "luau"] : ["luau"];
+}
+
+/** Turns a module's result into the local variables that a block would have. */
+function asBlock(code: string): string {
+	const importer =
+		'local playerData = Baton.DataDriver.new({ name = "BatonData", defaults = { coins = 0 }, importLegacy = lyra })';
+	return code.replace(/^return lyra$/m, importer).replace(/^return .*/m, "");
+}
 
 /** The examples with their code in one language. Throws if a block changes data and is not listed here. */
 export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample & { name: string; code: string }> {
@@ -202,13 +189,13 @@ export function spendingExamples(language: "ts" | "luau"): Array<SpendingExample
 		throw new StepFailure(
 			`${unknown.join(", ")} changes data: list it in EXAMPLES of test/node/integration/docs/spending.ts`,
 		);
-	const shown = Object.entries(EXAMPLES).filter(([, { only = language }]) => only === language);
+	const shown = Object.entries(EXAMPLES).filter(([, { page }]) => languagesOf(page).includes(language));
 	return shown.map(([name, example]) => {
 		const found = at(example);
 		if (found.length !== 1)
 			throw new StepFailure(
 				`${name} of test/node/integration/docs/spending.ts matches ${found.length} ${language} blocks of ${example.page}`,
 			);
-		return { ...example, name, code: textOfProgram(growing.includes(found[0]!) ? growing : found) };
+		return { ...example, name, code: asBlock(textOfProgram(growing.includes(found[0]!) ? growing : found)) };
 	});
 }

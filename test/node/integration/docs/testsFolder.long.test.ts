@@ -12,7 +12,7 @@ import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel, packedPackages } from "../builds.ts";
 import { chaosSample } from "./chaosSamples.ts";
 
-// Follows "Where tests go" in docs/testing.md, with the farm of docs/chaos.md in a game whose loader requires every
+// Follows "Where tests go" in docs/testing.md, with the farm of kit/chaos.md in a game whose loader requires every
 // server module.
 
 interface Project {
@@ -54,8 +54,12 @@ async function flameworkFarm(): Promise<[game: string, project: Project]> {
 			Flamework.ignite();`,
 		"src/server/handlers.server.luau": HANDLERS,
 		"src/server/farm.ts": `import { DataDriver } from "@rbxts/baton";
-			${chaosSample("ts", "function book")}
-			export const playerData = new DataDriver<FarmData>({ name: "PlayerData", defaults: { coins: 0, ledger: [] } });
+			export const settings = { hasLedger: false, growSeconds: 300, daySeconds: 86400 };
+			export function book(data: { coins: number; ledger: Array<object> }, name: string, coins: number) {
+				data.coins += coins;
+				if (settings.hasLedger) data.ledger.push({ name, coins, at: os.time() });
+			}
+			export const playerData = new DataDriver({ name: "PlayerData", defaults: { coins: 0, ledger: [] } });
 			playerData.attach();`,
 		"src/tests/live.spec.luau": liveSpec("farm"),
 	});
@@ -70,7 +74,7 @@ async function luauFarm(): Promise<[game: string, project: Project]> {
 			if module:IsA("ModuleScript") then require(module) end
 		end
 		${HANDLERS}`,
-		"src/server/Farm.luau": `${chaosSample("luau", "function book")}
+		"src/server/Farm.luau": `${chaosSample("function book")}
 			local defaults = { coins = 0, ledger = {} }
 			local playerData = require(script.Parent.Baton).DataDriver.new({ name = "PlayerData", defaults = defaults })
 			playerData:attach()
@@ -88,7 +92,8 @@ for (const [name, makeFarm, language, tests, ignored] of [
 	test(`with ${name}, the chaos sample changes no live game, and stays out of the published place`, async () => {
 		const [game, project] = await makeFarm();
 		const published = { ...project, globIgnorePaths: [...project.globIgnorePaths, ignored] };
-		const [sample, misplaced] = [chaosSample(language, "entriesOf"), `src/server/chaos.${language}`];
+		const misplaced = "src/server/chaos.luau";
+		const sample = chaosSample("entriesOf").replace(").Farm)", language === "ts" ? ").TS.farm)" : "$&");
 		writeGame(game, {
 			"tests.project.json": JSON.stringify(project),
 			"default.project.json": JSON.stringify(published),
@@ -109,13 +114,14 @@ for (const [name, makeFarm, language, tests, ignored] of [
 
 		rmSync(join(game, misplaced));
 		const search = async () =>
-			(await runKitSources("chaos", join(game, "tests.project.json"), "--games", "1", "--whole")).output;
+			(await runKitSources("chaos", join(game, "tests.project.json"), "--games", "10")).output;
 		const [advice, ...template] = (await search()).split("\n\n").slice(-(language === "ts" ? 4 : 2));
 		assert.ok(advice!.includes(`${tests}/chaos.${language}`), advice);
 		writeGame(game, { [`${tests}/chaos.${language}`]: template.join("\n\n") });
-		assert.match(await search(), /the game has no RemoteEvent "Give"/);
+		assert.match(await search(), /^Broken: [^]*the game has no RemoteEvent "Give"/m);
 
-		writeGame(game, { [`${tests}/chaos.${language}`]: sample });
+		rmSync(join(game, `${tests}/chaos.${language}`));
+		writeGame(game, { [`${tests}/chaos.luau`]: sample });
 		assert.doesNotMatch(await run("chaos", "--games", "1"), /own scripts require/);
 		if (language === "ts") {
 			const compiled = await runNode([join(game, "node_modules", "roblox-ts", "out", "CLI", "cli.js")], {

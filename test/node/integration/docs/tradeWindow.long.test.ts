@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { buildTradeWindows, playTradeWindow } from "../../../../tools/docs/tradeWindows.ts";
+import { playTradeWindow, writeTradeWindows } from "../../../../tools/docs/tradeWindows.ts";
 import { runKitSources } from "../../../../tools/lib/kitGames.ts";
-import { packedPackages } from "../builds.ts";
+import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { tempFolder } from "../../support/tempFolder.ts";
+import { builtModel } from "../builds.ts";
 
-const windows = await buildTradeWindows(await packedPackages());
+await makeTestPlace();
+const windows = writeTradeWindows(tempFolder(), await builtModel(tempFolder()));
 
 for (const { title, project } of windows) {
 	test(`the manual's trade window passes its specs: ${title}`, async () => {

@@ -82,8 +82,8 @@ test("a message may decline, but must not throw", async () => {
 	assert.match((await search('error("full")')).output, /^Broken: Baton warns of no mistake[^]*\[message_failed\]/m);
 });
 
-const migrating = (body: string): Record<string, string> =>
-	gameWith("", `migrations = { { name = "more gems", migrate = function(data) ${body} end } }`);
+const migrating = (body: string, rest = ""): Record<string, string> =>
+	gameWith(rest, `migrations = { { name = "more gems", migrate = function(data) ${body} end } }`);
 
 test("a correct game's report begins with its verdict and the migrations that never ran, and fits a screen", async () => {
 	const game = gameOnBaton({ ...migrating('error("boom")'), ...moduleWith("") });
@@ -94,12 +94,17 @@ test("a correct game's report begins with its verdict and the migrations that ne
 	assert.ok(output.split("\n").length <= 24, output);
 });
 
-test("the manual's spec fails a migration that throws or drops a field", async () => {
+test("the manual's spec fails a migration that throws, drops a field or loses its value", async () => {
 	const spec = blocksIn("docs/migrations.md", "luau").find(({ code }) => code.includes("../live"))!.code;
+	const onReady = (body: string) => `driver:observe(function(player, profile) ${body} end)`;
+	const prints = onReady("print(`{player.Name} has {profile.data.coins} coins`)");
 	const run = (body: string) => {
 		const folder = tempFolder();
-		gameOnBaton(gameWith(""), join(folder, "live"));
-		const update = gameOnBaton({ ...migrating(body), "src/update.spec.luau": spec }, join(folder, "update"));
+		gameOnBaton(gameWith(onReady('profile:set("coins", 10)')), join(folder, "live"));
+		const update = gameOnBaton(
+			{ ...migrating(body, prints), "src/update.spec.luau": spec },
+			join(folder, "update"),
+		);
 		return runKitSources("test", join(update, "default.project.json"));
 	};
 	const correct = await run("data.gems += 1 return data");
@@ -112,4 +117,5 @@ test("the manual's spec fails a migration that throws or drops a field", async (
 		assert.equal(code, 1, output);
 		assert.ok(output.includes(`(fix your code) [${warning!}]`), output);
 	}
+	assert.match((await run("data.coins = data.gold or 0 return data")).output, /Ann has lost her coins/);
 });
