@@ -29,24 +29,23 @@ export class CalmGame implements Calm {
 	public all(store: string): ReadonlyArray<StoredData<unknown>>;
 	public all(source: DataSource<unknown> | string): ReadonlyArray<StoredData<unknown>> {
 		const name = nameOf(source);
+		const entries = this.entriesOf(name);
+		if (typeIs(source, "string")) {
+			return entries.mapFiltered(({ scope, key }) => {
+				const value = this.world.store(name, scope).get(key);
+				// A record that has only messages belongs to somebody who has never played.
+				if (isRecordWithoutData(value)) return undefined;
+				return { key: scope === "global" ? key : `${scope}/${key}`, data: dataIn(value) };
+			});
+		}
+		// The driver reads in its own scope, which it does not reveal.
 		const found = new Array<StoredData<unknown>>();
 		const peeked = new Set<string>();
-		for (const scope of this.scopesOf(name)) {
-			const store = this.world.store(name, scope);
-			for (const key of store.keys()) {
-				if (isInternal(name, key) || peeked.has(key)) continue;
-				if (typeIs(source, "string")) {
-					const value = store.get(key);
-					// A record that has only messages belongs to somebody who has never played.
-					if (!isRecordWithoutData(value))
-						found.push({ key: scope === "global" ? key : `${scope}/${key}`, data: dataIn(value) });
-					continue;
-				}
-				// The driver reads in its own scope, which it does not reveal.
-				peeked.add(key);
-				const data = peekAt(source, key);
-				if (data !== undefined) found.push({ key, data });
-			}
+		for (const { key } of entries) {
+			if (peeked.has(key)) continue;
+			peeked.add(key);
+			const data = peekAt(source, key);
+			if (data !== undefined) found.push({ key, data });
 		}
 		return found;
 	}
@@ -69,15 +68,23 @@ export class CalmGame implements Calm {
 		return `${what}: ${textOf(actual)} instead of ${textOf(expected)}`;
 	}
 
-	/** Returns the scopes in which servers have opened a store, and notes that a rule has read it. */
-	private scopesOf(name: string): Array<string> {
+	/** Returns the game's keys in every scope that servers have opened of a store, and notes that a rule has read it. */
+	private entriesOf(name: string): Array<{ readonly scope: string; readonly key: string }> {
 		const opened = this.world.dataStores.openedShelves().filter((shelf) => !isInternal(shelf.name));
-		const scopes = opened.mapFiltered((shelf) => (shelf.name === name ? shelf.scope : undefined));
 		const names = opened.map((shelf) => shelf.name);
-		const hint = names.isEmpty() ? "" : ` Did you mean "${nearest(name, names)}"?`;
-		this.storesRead.set(name, { name, absence: scopes.isEmpty() ? `no server opened it.${hint}` : undefined });
-		return scopes;
+		this.storesRead.set(name, { name, absence: absenceOf(name, names) });
+		const entries = new Array<{ scope: string; key: string }>();
+		for (const { scope } of opened.filter((shelf) => shelf.name === name))
+			for (const key of this.world.store(name, scope).keys())
+				if (!isInternal(name, key)) entries.push({ scope, key });
+		return entries;
 	}
+}
+
+/** Returns why a rule has nothing to check in a store, or undefined if it is one of the `opened`. */
+function absenceOf(name: string, opened: ReadonlyArray<string>): string | undefined {
+	if (opened.includes(name)) return undefined;
+	return `no server opened it.${opened.isEmpty() ? "" : ` Did you mean "${nearest(name, opened)}"?`}`;
 }
 
 function nameOf(source: unknown): string {
