@@ -41,8 +41,8 @@ type Arguments = Partial<
 	Record<Exclude<keyof typeof WORKLOADS_OPTIONS, Part> | "crashes", string> & Record<Part | "json" | "write", boolean>
 >;
 
-/** The arguments of the published runs. All but `churn` are the defaults. */
-const PUBLISHED = { seed: 1, churn: 2000, crashes: { outages: 2, scans: 10, workloads: CRASHES } };
+/** The arguments of the published runs, which are the defaults. */
+const PUBLISHED = { seed: 1, crashes: { outages: 2, scans: 10, workloads: CRASHES } };
 
 /** A mistake on the command line. */
 export class UsageError extends Error {}
