@@ -66,10 +66,11 @@ export class Comparer {
 		return this.follows(["fault", "large"], at);
 	}
 
-	private checkRejection(id: string, { key, server, from, to = math.huge }: Wait): void {
+	private checkRejection(id: string, wait: Wait): void {
+		const { key, server, from, to = math.huge } = wait;
 		const isFaulty = this.followsFault(to);
 		const canTimeOut = this.program.library === "ProfileStore" && !this.program.cancels;
-		if (isFaulty && canTimeOut && to - from >= LOAD_TIMEOUT_SECONDS) return;
+		if (canTimeOut && to - from >= LOAD_TIMEOUT_SECONDS && (isFaulty || this.exemptStudio(wait))) return;
 		const hasRival = [...this.dropIn.waits].some(([, other]) => {
 			if (other.kind !== "join" || other.key !== key || other.server === server) return false;
 			const overlaps = other.from <= to && (other.returnedAt ?? other.server.endedAt ?? math.huge) >= from;
@@ -79,11 +80,8 @@ export class Comparer {
 		else this.alarms.push({ name: `${id} is rejected`, detail: "" });
 	}
 
-	private checkWait(
-		id: string,
-		{ kind, server, from, to = server.endedAt ?? server.world.now() }: Wait,
-		theirs: Wait,
-	): void {
+	private checkWait(id: string, wait: Wait, theirs: Wait): void {
+		const { kind, server, from, to = server.endedAt ?? server.world.now() } = wait;
 		const { library } = this.program;
 		const wanted = theirs.to! - theirs.from;
 		let max = wanted + SLACK_SECONDS;
@@ -91,11 +89,23 @@ export class Comparer {
 			max = math.max(max, AFTER_CRASH_SECONDS[library] + SLACK_SECONDS);
 		// ProfileService confirms a purchase with its next autosave, whose phase differs between the runs.
 		if (kind === "receipt" && library === "ProfileService") max += PERIOD_SECONDS.ProfileService;
-		if (to - from <= max || this.followsFault(from + max)) return;
+		if (to - from <= max || this.followsFault(from + max) || this.exemptStudio(wait)) return;
 		this.alarms.push({
 			name: `${id} waits longer`,
 			detail: string.format("%.1f s, not %.1f s", to - from, wanted),
 		});
+	}
+
+	/** Counts an exemption, and returns true, if Studio waits for a crashed live server's lock to expire (rule S28). */
+	private exemptStudio({ kind, server, key, to = math.huge }: Wait): boolean {
+		const mayHoldLock = ({ key: loaded, server: { platform, closing, endedAt = math.huge } }: Wait): boolean =>
+			loaded === key && !platform.isStudio && !closing && endedAt < to;
+		const isExempt =
+			kind === "join" &&
+			server.platform.isStudio &&
+			[...this.dropIn.waits].some(([, other]) => mayHoldLock(other));
+		if (isExempt) this.exemptions.push(EXEMPTIONS.studioWaits);
+		return isExempt;
 	}
 
 	/**

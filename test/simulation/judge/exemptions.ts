@@ -85,4 +85,9 @@ export const EXEMPTIONS = {
 		cause: "Two servers load a key through a drop-in, within 0.2 s of each other or after a fault.",
 		permits: "The newer load returns `nil` instead of the older one.",
 	},
+	studioWaits: {
+		name: "Studio after a crash",
+		cause: "A drop-in in Studio loads a key that a live server had loaded before it crashed.",
+		permits: "The load waits until that lock expires, or times out.",
+	},
 } as const satisfies Record<string, Exemption>;

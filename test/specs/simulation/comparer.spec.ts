@@ -1,3 +1,4 @@
+import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
 import { Comparer } from "../../simulation/differential/comparer";
 import { Ledger, Wait } from "../../simulation/differential/ledger";
@@ -8,8 +9,12 @@ const CRASH: Action = { kind: "crash", slot: 0 };
 const REJECTED = { isServed: false, isRejected: true };
 
 /** The alarms for a join at 10 s that the original serves in 1 s. `earlier` happens at 0 s. */
-function alarmsOf(join: Partial<Wait>, earlier?: Action, rival?: Partial<Wait>): string {
-	const world = new World({ seed: 1 });
+function alarmsOf(
+	join: Partial<Wait>,
+	earlier?: Action,
+	rival?: Partial<Wait>,
+	world = new World({ seed: 1 }),
+): string {
 	const [dropIn, original] = [new Ledger(world, true), new Ledger(world, false)];
 	const served: Wait = { kind: "join", server: world.startServer(), key: "k", from: 10, to: 11, isServed: true };
 	original.waits.set("join", served);
@@ -35,6 +40,22 @@ export = () => {
 		expect(alarmsOf(REJECTED, FAULT)).to.equal("join is rejected");
 		expect(alarmsOf({ ...REJECTED, to: 130 }, FAULT)).to.equal("");
 		expect(alarmsOf({ ...REJECTED, to: 130 })).to.equal("join is rejected");
+	});
+
+	it("only a load in Studio may wait for a lock to expire, and only for that of a crashed live server", () => {
+		const world = new World({ seed: 1 });
+		const [live, crashed] = [world.startServer(), world.startServer()];
+		const [studio, crashedStudio] = [world.startServer({ isStudio: true }), world.startServer({ isStudio: true })];
+		for (const server of [crashed, crashedStudio]) server.crash();
+		for (const join of [{ to: 160 }, { ...REJECTED, to: 130 }]) {
+			const isAlarm = (server: Server, holder: Server, key = "k") =>
+				alarmsOf({ ...join, server }, CRASH, { server: holder, key, from: 0 }, world) !== "";
+			expect(isAlarm(studio, crashed)).to.equal(false);
+			expect(isAlarm(studio, crashed, "another key")).to.equal(true);
+			expect(isAlarm(studio, live)).to.equal(true);
+			expect(isAlarm(studio, crashedStudio)).to.equal(true);
+			expect(isAlarm(live, crashed)).to.equal(true);
+		}
 	});
 
 	it("the comparison lets an older load beat a newer one only in a tie, or if it is still running after a fault", () => {
