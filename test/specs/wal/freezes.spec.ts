@@ -199,12 +199,18 @@ export = () => {
 			// After a freeze of over 6 s, the locks claim no heartbeat, so only the drop-in's timeout takes them.
 			home.freeze(7);
 			world.wait(12);
+			// If the request flag were clear, setting it would also stop the write in flight (rule 4.8).
+			const logs = home.server.platform.memoryStores.GetHashMap(TAILS_NAME);
+			home.server.run(() => logs.UpdateAsync(home.server.jobId, (log) => ({ ...(log as object), R: true }), 999));
 			const slow = { server: home.server, op: "UpdateAsync", store: TAILS_NAME, count: 1, seconds: 55 };
 			const write = world.faults.add({ ...slow, service: "MemoryStore", effect: "delay", durableOnly: true });
 			home.give(ANN, BOB);
 			world.waitUntil(() => write.hits > 0, 10);
 			home.server.pause();
 			home.leave(ANN);
+			// The proof of the crash fails, since it would close the log before the takeover does.
+			const proof = { server: scene.away.server, op: "UpdateAsync", store: TAILS_NAME, until: world.now() + 40 };
+			world.faults.add({ ...proof, service: "MemoryStore", effect: "failBefore" });
 			scene.away.join(ANN);
 			must(hasWarned(scene.away, "has not responded"), "the lock was not overdue");
 			world.wait(20);
