@@ -37,6 +37,15 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => replace(rewindIn(load), "isEnding", () => () => false),
 	},
 	{
+		name: "edits that an aborted commit drops cause no rewind",
+		rules: ["T4.9"],
+		scriptedOnly: "about one seed in 1,000 has a trade, a gift of its item and a freeze within a second",
+		breaks: (load) =>
+			replace(checkIn(load), "onDropped", (onDropped) => (check) => {
+				if (debug.traceback().find("onTaken")[0] !== undefined) onDropped(check);
+			}),
+	},
+	{
 		name: "a rewind abandons a redo record",
 		rules: ["T4.9"],
 		scriptedOnly: "it needs a gift during a late commit, and another before the freeze",
