@@ -160,7 +160,8 @@ function brownoutColumn(
 }
 
 const TROUBLES: ReadonlyArray<Column> = [
-	brownoutColumn("30 % slow", 10, { brownout: "DataStores are slow", share: 0.3 }, { lost: 15 }),
+	// Each slow log write in a row costs up to its timeout of 7 s, and about one crash in 30 follows three of them.
+	brownoutColumn("30 % slow", 10, { brownout: "DataStores are slow", share: 0.3 }, { lost: 20 }),
 	brownoutColumn("70 % slow", 10, { brownout: "DataStores are slow", share: 0.7 }, { lost: 40 }),
 	brownoutColumn(
 		"70 % fail",
