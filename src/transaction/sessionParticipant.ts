@@ -60,7 +60,7 @@ export class SessionParticipant<T extends object>
 		const data = outcome as DeepReadonly<T>;
 		const part = profile.partOf(data);
 		const body = savingOnce(tx.id, part, tx.names?.[0]);
-		const answer = profile.step({ body, part }, tx.retry);
+		const answer = profile.step({ body, part, isOutcome: true }, tx.retry);
 		if (!answer.success) return this.notWritten(answer.error, answer.error.type === "profile_closed");
 		const decision = answer.value;
 		const isStamped =

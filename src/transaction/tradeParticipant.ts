@@ -64,7 +64,8 @@ export class TradeParticipant<T extends object> {
 		const outcome = committed ? { data: this.outcome as unknown, ids: withId(this.profile.ids, id) } : undefined;
 		const { migrationNames: migrations } = this.profile.context.gate;
 		const part = committed ? { data: this.outcome, migrations } : this.prepared;
-		const answer = this.write({ body: settlingTrade(pointer, outcome, this.prepared), part }, true);
+		const body = settlingTrade(pointer, outcome, this.prepared);
+		const answer = this.write({ body, part, isOutcome: committed }, true);
 		this.settled = answer.success && answer.value.kind === "written";
 		if (this.settled && outcome !== undefined) this.profile.take(this.outcome, outcome.ids);
 		return answer;

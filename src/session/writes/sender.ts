@@ -20,6 +20,8 @@ export interface SessionWrite {
 	readonly body: RecordChange;
 	/** The data that the write stores. Undefined if it leaves the data unchanged. */
 	readonly part?: DataPart;
+	/** True if `part` is a commit's outcome, which the session adopts only once it is stored. */
+	readonly isOutcome?: boolean;
 	readonly releases?: boolean;
 	/**
 	 * Called in each run of a release's transform. If it returns true, the write saves but keeps the lock. Does not
@@ -106,11 +108,13 @@ export class Sender {
 		waiting: Waiting,
 	): Result<WriteDecision> {
 		const { sequence, context, unanswered } = this;
-		const { body, part, releases, keepsLock } = write;
+		const { body, part, isOutcome = false, releases, keepsLock } = write;
 		const presence = releases === true && keepsLock === undefined ? undefined : context.presence();
 		const request = { presence, releases, decided: this.decisions.noted };
 		const sent =
-			write === unanswered?.write ? sequence.again(unanswered.sent) : sequence.next(request, part?.data, current);
+			write === unanswered?.write
+				? sequence.again(unanswered.sent)
+				: sequence.next(request, part?.data, isOutcome ? current : undefined);
 		this.unanswered = undefined;
 		const isCurrent = (): boolean => sent.token === sequence.token();
 		let unlocks = 0;

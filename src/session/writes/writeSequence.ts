@@ -164,22 +164,21 @@ export class WriteSequence {
 	}
 
 	/**
-	 * Numbers a write that is sent now. `data` is what it stores, if anything, and `current` is the data that a save
-	 * would store.
+	 * Numbers a write that is sent now. `data` is what it stores, if anything. If that is a commit's outcome,
+	 * `beforeCommit` is the data that a save would store.
 	 */
 	public next(
 		{ presence, releases, decided = [] }: Pick<WriteRequest, "presence" | "releases" | "decided">,
 		data?: object,
-		current = data,
+		beforeCommit?: object,
 	): SentWrite {
 		const { bases, lock, answeredSeq: answered, platform } = this;
 		const { token, turn } = lock;
 		this.seq += 1;
 		this.cachedRanges = undefined;
-		// If `data` is not `current`, it is a commit's outcome. Leave it out of `bases` if the record is known to hold
-		// `current`, which would otherwise count as unsaved again.
-		const isOutcome = data !== current && current !== undefined && this.isStored(current);
-		if (data !== undefined && !isOutcome) this.mayGet(data);
+		// Leave a commit's outcome out of `bases` if the record is known to hold `beforeCommit`, which would otherwise
+		// count as unsaved again.
+		if (data !== undefined && (beforeCommit === undefined || !this.isStored(beforeCommit))) this.mayGet(data);
 		if (presence === true) this.maySayPresent = true;
 		if (releases === true) {
 			this.releasesSent += 1;

@@ -240,6 +240,27 @@ export = () => {
 		});
 	}
 
+	it("rule T1.4: a closing server's unanswered save of the edits after a stuck trade does not duplicate them", () => {
+		playPets(
+			(shop, other, world) => {
+				// Only Bob's record gets the trade's outcome.
+				const outage = shop.outage({ key: keyOf(ANN), op: "UpdateAsync", nth: 2 });
+				const commit = shop.begin("trade");
+				shop.start(() => shop.of(BOB).edit((data) => data.pets.push("kitten")));
+				world.wait(12);
+				const lost = shop.outage({ key: keyOf(BOB), op: "UpdateAsync", effect: "loseAnswer" });
+				coroutine.wrap(() => shop.desert())();
+				world.waitUntil(() => lost.hits > 0, 30);
+				outage.remove();
+				same(shop.answer(commit), "committed", "the trade");
+				shop.server.crash();
+				same((shop.record(keyOf(BOB))!.Data as Pets).pets.join(), "dragon, kitten", "Bob's stored pets");
+				same(other.owners("kitten"), `${BOB}`, "the kitten's owners");
+			},
+			{ profile: "near" },
+		);
+	});
+
 	it("rule E15: a purchase's redo record includes the other profiles that it edited, even a drop-in's", () => {
 		playPets((shop, other, world) => {
 			const open = ({ server }: PetShop) =>
