@@ -21,6 +21,7 @@ type Parts = Map<string, Patch | undefined>;
 const MAX_LISTS = 4;
 
 const hasFields = (value: unknown): boolean => type(value) === "table" && type(next(value as Fields)[0]) === "string";
+const isDictionary = (value: unknown): boolean => hasFields(value) || isEmpty(value);
 const wholeOf = (value: defined): Patch => (type(value) === "table" ? [value] : (value as Patch));
 
 /**
@@ -44,7 +45,7 @@ function patchOfAll(now: defined, bases: List, before?: defined, patch?: Patch):
 	const [first] = bases;
 	if (bases.every((base) => rawequal(base, first))) return patchOfOne(now, first, before, patch, 0);
 	if (hasFields(now)) {
-		if (!bases.every((base) => hasFields(base) || isEmpty(base))) return [now];
+		if (!bases.every(isDictionary)) return [now];
 		const goesOn = hasFields(before) && (patch === undefined || isOfFields(patch));
 		const earlier = goesOn ? (before as Fields) : undefined;
 		return fieldsOfAll(
@@ -132,6 +133,9 @@ function patchOfOne(
 			patchOfOne(item, old, earlier, part, lists + 1);
 		return patchOfList(now as List, base as List, before, patch, lists < MAX_LISTS ? diff : undefined);
 	}
+	// Patch an empty table too, since replacing it would drop what another tool adds to it (rule T2.5).
+	if (isList(now) && isEmpty(base)) return [[{ I: now as List }], true];
+	if (isList(base) && isEmpty(now)) return [[], true];
 	// Without `before`, the previous patch only deleted the field, so it cannot be extended.
 	const goesOn = before !== undefined && (patch === undefined || isOfFields(patch));
 	const known = goesOn ? (patch as FieldPatches | undefined) : undefined;
@@ -146,7 +150,7 @@ function patchOfTable(
 	patch: FieldPatches | undefined,
 	lists: number,
 ): Patch | undefined {
-	if (!hasFields(now) || !hasFields(base)) return isEmpty(now) && isEmpty(base) ? undefined : [now];
+	if (!isDictionary(now) || !isDictionary(base)) return [now];
 	const older = base as Fields;
 	const parts = patch !== undefined ? (table.clone(patch) as Parts) : new Map();
 	for (const [name, value] of pairs(now)) {

@@ -133,6 +133,13 @@ export = () => {
 				false,
 			));
 
+		it("are both kept in a table that was empty, or that the player has emptied", () => {
+			expectMerge([], [pet(1)], [pet(2)], [pet(1), pet(2)], false);
+			expectMerge(PETS, [], [pet(9), ...PETS], [pet(9)], false);
+			expectMerge({}, { a: pet(1) }, { b: pet(2) }, { a: pet(1), b: pet(2) }, false);
+			expectMerge({ a: pet(1) }, {}, { a: pet(1), b: pet(2) }, { b: pet(2) }, false);
+		});
+
 		const text = "abcdefghij".rep(50);
 		const CONFLICTS: Record<string, readonly [base: defined, played: defined, edited: defined, wanted: defined]> = {
 			"change one number": [1000, 0, 1500, 0],
@@ -144,7 +151,6 @@ export = () => {
 			],
 			"change one element": [PETS, without(PETS, 2), replaced(PETS, 2, pet(3, 9)), without(PETS, 2)],
 			"remove one element": [PETS, without(PETS, 2), without(PETS, 2), without(PETS, 2)],
-			"add to an empty list": [[], [pet(1)], [pet(2)], [pet(1)]],
 			"change one long text": [text, `${text}!`, `X${text.sub(2)}`, `X${text.sub(2)}`],
 			"change and remove one table": [
 				{ a: { b: 1, c: 1 }, d: 1 },
