@@ -6,7 +6,7 @@ import { Generation, TAILS_NAME } from "../../../src/wal/generation";
 import { must, same } from "../assertions";
 import { SETTLE_SECONDS } from "../game";
 import { Build } from "./builds";
-import { Inventory, MixedGame, plus, sameData, withBuilds } from "./mixedGame";
+import { DEFAULTS, Inventory, MixedGame, plus, sameData, withBuilds } from "./mixedGame";
 
 const USERS = [1, 2, 3, 4];
 
@@ -91,5 +91,27 @@ export = () => {
 			sameData(back?.data, profile.data);
 			must(seconds < 15, `${seconds} s`);
 		});
+	});
+
+	it("the last release recovers tables that were empty, or have been emptied, from the current version's log", () => {
+		const full: Inventory = { coins: 1, pets: petsOf(3, 1), flags: { a: { b: 1 }, c: [1] } };
+		const hollow: Inventory = { coins: 1, pets: [], flags: { a: {}, c: [] } };
+		for (const [saved, played] of [
+			[DEFAULTS, full],
+			[full, DEFAULTS],
+			[hollow, full],
+			[full, hollow],
+		]) {
+			withBuilds(["today", "released"], (fresh, old, world) => {
+				const { profile } = fresh.join();
+				fresh.change(profile, () => saved);
+				fresh.save(profile).unwrap();
+				fresh.change(profile, () => played);
+				world.wait(7);
+				fresh.server.crash();
+				sameData(old.join().profile.data, played);
+				same(old.warned("[recovery_conflict]"), 0, "warnings");
+			});
+		}
 	});
 };

@@ -133,6 +133,16 @@ export = () => {
 			});
 		}
 
+		for (const build of ["today", "released"] as const) {
+			it(`${build} keeps a pet that was added to a list that the player has emptied`, () => {
+				const { data, gems, conflicts } = recover((zoo) => ({ ...zoo, pets: [] }), add(1), undefined, [
+					"today",
+					build,
+				]);
+				same(`${petsOf(data).join()} ${gems} ${conflicts}`, "101:1 2 0", "pets, gems and warnings");
+			});
+		}
+
 		it("a log without fingerprints that no longer fits is dropped with a warning", () => {
 			const { data, rejections } = recover(remove(2), remove(5), undefined, [], removeFingerprints);
 			same(`${data.pets.size()} ${rejections}`, "7 1", "pets and warnings");
