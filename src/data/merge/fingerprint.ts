@@ -1,6 +1,7 @@
 //!native
 //!optimize 2
 import {
+	EMPTY,
 	FieldPatches,
 	Fields,
 	FinePiece,
@@ -28,6 +29,15 @@ export type Fingerprint = ReadonlyArray<number>;
 const MAX_TOUCHED = 32;
 
 const NO_ELEMENTS: List = [];
+
+/**
+ * A shortcut for the loops that each log generation runs over a whole tail, in which most parts replace or remove a
+ * value. False means that the part needs a closer look. The function is local, so Luau inlines it.
+ */
+const isReplacement = (patch: Patch): boolean =>
+	rawequal(patch, EMPTY) ||
+	type(patch) !== "table" ||
+	(type((patch as List)[0]) === "table" && (patch as List)[1] === undefined);
 
 /**
  * Returns the positions, in ascending order, of the elements that a list's patch changes, removes or repeats. `size` is
@@ -86,7 +96,7 @@ export function forEachPositional(base: unknown, patch: Patch, visit: (value: un
 /** Returns true if `patch` or one of its parts refers to positions. Most do not, and need not be sorted. */
 function isPositional(patch: Patch): boolean {
 	if (!isOfFields(patch)) return piecesOf(patch) !== undefined || kindOf(patch) === "B";
-	for (const [, part] of patch as FieldPatches) if (typeIs(part, "table") && isPositional(part)) return true;
+	for (const [, part] of patch as FieldPatches) if (!isReplacement(part) && isPositional(part)) return true;
 	return false;
 }
 
@@ -104,8 +114,11 @@ export function replacedBy(base: unknown, patch: Patch, known: KnownChecksums): 
 	if (piecesOf(patch) !== undefined || kindOf(patch) === "B") return 0;
 	if (!isOfFields(patch) || isEmpty(patch)) return checksumOf(base, known);
 	let sum = 0;
-	for (const [name, part] of patch as FieldPatches)
-		sum += sumOfEntry(checksumOf(name, known), replacedBy(fieldOf(base, name), part, known));
+	for (const [name, part] of patch as FieldPatches) {
+		const value = fieldOf(base, name);
+		const replaced = isReplacement(part) ? checksumOf(value, known) : replacedBy(value, part, known);
+		sum += sumOfEntry(checksumOf(name, known), replaced);
+	}
 	return sum % CHECKSUMS;
 }
 
