@@ -40,7 +40,7 @@ export = () => {
 	}
 
 	for (const [writer, reader] of BOTH_WAYS) {
-		for (const scene of scenesOf(FORMAT).filter(({ isCure }) => isCure !== true)) {
+		for (const scene of scenesOf(FORMAT)) {
 			it(`data opens whole between builds, from ${writer} to ${reader}: ${scene.name}`, () => {
 				expectOpens(scene, encodeFixture(scene.record(writer)), reader);
 			});

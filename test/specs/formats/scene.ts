@@ -14,8 +14,6 @@ export interface Scene {
 	readonly since: number;
 	/** The last format that can, if later ones cannot. */
 	readonly until?: number;
-	/** True if the last release has a fault in this scene, which this format cures. */
-	readonly isCure?: boolean;
 	readonly record: (build: Build) => ReadonlyArray<Recording>;
 	/** Starts servers on the stored data, and returns what they find. That must equal a recording's `loads`. */
 	readonly read: (world: World, build: Build) => unknown;

@@ -229,30 +229,35 @@ export = () => {
 		});
 	});
 
-	it("rule T5.18: the last release refuses all players of a redo record with a part, and loses nothing", () => {
+	it("rule T5.18: a server that cannot read parts refuses all players of a redo record with one", () => {
+		playPets((shop, other, world) => {
+			crashWithRedoInPart(shop);
+			// Such a server does not know the field with the part's address.
+			const spill = world.store(TAILS_NAME).get<Generation>(shop.server.jobId)!;
+			for (const user of [ANN, BOB])
+				delete (tailIn(spill, { driver: STORE, key: keyOf(user) }) as { Q?: unknown }).Q;
+			world.store(TAILS_NAME).set(shop.server.jobId, spill);
+			for (const user of [BOB, ANN]) same(other.arrive(user).cause?.type, "outdated", `the error of ${user}`);
+		});
+	});
+
+	it("rule T5.18: the last release recovers a redo record with a part", () => {
 		playPets(
-			(shop, other, world) => {
+			(shop, other) => {
 				crashWithRedoInPart(shop);
-				for (const user of [BOB, ANN]) same(other.arrive(user).cause?.type, "outdated", `the error of ${user}`);
-				same(state(new PetShop(world)), WHOLE, "the state");
+				other.joinUntilIn(BOB);
+				same(state(other), WHOLE, "the state");
 			},
 			{ build: "released" },
 		);
 	});
 
 	for (const api of ["driver", "drop-in"] as const) {
-		it(`rule T5.18: the last release keeps a part's player out for an hour, and this one then recovers them (${api}) [long]`, () => {
+		it(`rule T5.18: the last release recovers a player whose tail is in a part (${api}) [long]`, () => {
 			playGifts(api, (scene) => {
-				const { world } = scene;
-				scene.away.server.shutdown();
 				crashWithPart(scene);
-				const old = new GiftServer(world, api, "released");
-				same(old.join(BOB).data().gems.size(), 1, "Bob's gems on the last release");
-				for (const _ of $range(1, 4)) {
-					old.enter(ANN);
-					world.wait(900);
-					same(old.seatOf(ANN), undefined, "Ann's session on the last release");
-				}
+				const old = new GiftServer(scene.world, api, "released");
+				same(old.join(ANN).data().signs.sign.size(), LARGE, "Ann's text on the last release");
 				same(scene.owners(), "Bob", "the owners");
 			});
 		});
@@ -284,16 +289,15 @@ export = () => {
 		});
 	});
 
-	it("rule T5.10: the sweep removes parts whose log the last release has removed, but none of a running server", () => {
+	it("rule T5.10: the sweep removes parts whose log is gone, but none of a running server", () => {
 		playGifts("driver", (scene) => {
 			const { world, away } = scene;
 			crashWithPart(scene);
 			away.join(ANN);
 			away.server.shutdown();
-			const old = new GiftServer(world, "driver", "released");
-			world.waitUntil(() => world.store(TAILS_NAME).get(scene.home.server.jobId) === undefined, 1800);
-			same(partKeys(world).size(), 1, "the parts that the last release leaves");
-			const running = `${old.server.jobId}/1`;
+			world.store(TAILS_NAME).remove(scene.home.server.jobId);
+			same(partKeys(world).size(), 1, "the parts without a log");
+			const running = `${new GiftServer(world, "driver").server.jobId}/1`;
 			world.store(PARTS_NAME).set(running, { G: 1 });
 			new GiftServer(world, "driver");
 			world.wait(900);

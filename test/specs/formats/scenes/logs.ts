@@ -220,13 +220,10 @@ export const LOGS: ReadonlyArray<Scene> = [
 			return onOtherBackend(world, build).joinUntilIn().profile.data.coins;
 		},
 	},
-	{
-		// The second player's tail stays in the spill, beside the first one's stub.
-		...logged("log-with-part", 9, EMPTY, [...notes(1, 600_000), ...notes(1, 100)], (world) =>
-			same(world.store(PARTS_NAME).keys().size(), 1, "the parts"),
-		),
-		isCure: true,
-	},
+	// The second player's tail stays in the spill, beside the first one's stub.
+	logged("log-with-part", 9, EMPTY, [...notes(1, 600_000), ...notes(1, 100)], (world) =>
+		same(world.store(PARTS_NAME).keys().size(), 1, "the parts"),
+	),
 	logged("log-with-request-flag", 9, EMPTY, notes(2, 100), (world, build) => {
 		const [holder] = world.servers;
 		holder.pause();
@@ -234,11 +231,11 @@ export const LOGS: ReadonlyArray<Scene> = [
 		requester.join(1);
 		world.wait(2);
 		requester.crash();
-		// A server of 0.13.0 has stored neither a request nor a flag by now.
-		const [log, requests] = [TAILS_NAME, REQUESTS_MAP].map(
-			(map) => world.services.memory.memory.read(map, holder.jobId) ?? "",
+		must(
+			holds(world.services.memory.memory.read(TAILS_NAME, holder.jobId) ?? "", '"R":true'),
+			"the log has no flag",
 		);
-		same(holds(log, '"R":true'), requests !== "", "the flag");
+		must(world.services.memory.memory.read(REQUESTS_MAP, holder.jobId) !== undefined, "no request is stored");
 	}),
 	failedOver("log-in-outage"),
 	failedOver("log-in-outage-of-its-map", TAILS_NAME),
