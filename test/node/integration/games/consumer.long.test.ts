@@ -60,7 +60,7 @@ test("the first spec of docs/testing.md fails as the page says, and the game's o
 test("every spec of that page passes after its fix", async () => {
 	const server = join(game, "src", "server");
 	// It expects the coins of each join.
-	rmSync(join(server, "coming-back.spec.ts"));
+	rmSync(join(server, "comingBack.spec.ts"));
 	writeFileSync(join(server, "main.server.ts"), started.replace('profile.increment("coins", 10);', ""));
 	writeFileSync(join(game, "src", "tests", "screen.spec.ts"), screenSpec!.code);
 	writeFileSync(join(game, "src", "tests", "stored.spec.ts"), storedSpec!.code);

@@ -455,7 +455,7 @@ export = () => {
 						() => new DataDriver<object>({ name: "Vault", platform: server.platform, ...options } as never),
 					);
 				// The place that an error names is the game's own line, where the driver is made.
-				const place = "specs.driver.data-rules";
+				const place = "specs.driver.dataRules";
 				const wrong: Array<[object, string]> = [
 					[{ name: "" }, "name"],
 					[{ name: string.rep("n", 51) }, "name"],
