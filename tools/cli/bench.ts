@@ -1,6 +1,5 @@
 import { cpus } from "node:os";
 import { parseArgs } from "node:util";
-import { playPaths } from "../bench/paths.ts";
 import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/play.ts";
 import type { Bench } from "../bench/cell.ts";
 import { benchChaosMap } from "../bench/chaosMap.ts";
@@ -26,7 +25,6 @@ npm run bench -- --replay  plays only the steps that were timed on Roblox: loads
 npm run bench -- --cpu     measures only CPU: the README's game, and single calls; fails beyond its limits; takes --write
 npm run bench -- --growth  times operations at ten times their usual size, scans of unusual items, and edits beside the last release
 npm run bench -- --map     times a chaos search without a map and with 5,000 instances
-npm run bench -- --paths   names the files of src that a join, a save, a handoff, a message and a trade run through
 npm run bench -- --crashes 300   plays 300 crashes in each latency profile: who is kicked, the longest wait, the progress lost
 ${WORKLOADS_USAGE}
 npm run bench -- --desk    counts the admin CLI's requests for 500 players, from a file and by the library
@@ -44,7 +42,6 @@ function readArguments() {
 				growth: { type: "boolean" },
 				map: { type: "boolean" },
 				replay: { type: "boolean" },
-				paths: { type: "boolean" },
 				crashes: { type: "string" },
 				server: { type: "boolean" },
 				"server-scale": { type: "boolean" },
@@ -101,7 +98,7 @@ function printTables(parts: ReadonlyArray<Bench>): void {
 
 async function main(): Promise<void> {
 	const given = readArguments();
-	const { json, write, paths, crashes, server, help } = given;
+	const { json, write, crashes, server, help } = given;
 	const count = Number(crashes ?? 1);
 	if (!Number.isInteger(count) || count < 1) throw new UsageError("--crashes takes a whole number");
 	if (help === true) {
@@ -122,12 +119,6 @@ async function main(): Promise<void> {
 	const place = await makeTestPlace();
 	if (given.map === true) return report(await step("time chaos searches", benchChaosMap));
 	if (given.desk === true) return report(await step("measure the admin CLI", benchDesk));
-	if (paths === true) {
-		for (const { title, files } of await playPaths(place)) {
-			print(`${title}: ${files.length} files\n${files.map((file) => `  ${file}`).join("\n")}\n`);
-		}
-		return;
-	}
 	if (crashes !== undefined) {
 		const cells = await step("play crashes", (onProgress) =>
 			playCrashes(place, count, { seed: 1, onProgress, onLog: note }),

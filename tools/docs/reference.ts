@@ -23,7 +23,6 @@ function markdownOf(node: ts.NamedDeclaration): string | undefined {
 		.replace(/^\/\*\*|\*\/$|^[\t ]*\* ?(?!\/)/gm, "")
 		.replace(/```[^]*?```/g, "")
 		.replace(/\{@link (\S+)\}/g, "`$1`")
-		.replace("@deprecated", "**Deprecated.**")
 		.trim()
 		.replace(/(?<!\n)\n(?!\n|- ) */g, " ")
 		.replace(/^(?!- )(.+)\n- /gm, "$1\n\n- ");
