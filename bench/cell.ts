@@ -58,3 +58,10 @@ export interface Row {
 	/** What the figures of its cells are for, in their order. */
 	readonly points?: ReadonlyArray<string>;
 }
+
+/** The rows, libraries and figures of one table. */
+export interface Bench {
+	readonly rows: ReadonlyArray<Row>;
+	readonly libraries: ReadonlyArray<string>;
+	readonly cells: ReadonlyArray<Cell>;
+}

@@ -1,4 +1,4 @@
-import type { Bench } from "./cell.ts";
+import type { Bench } from "../../bench/cell.ts";
 import type { Limited } from "./limits.ts";
 
 /** A limit of `--cpu`. Times depend on the machine, so only ratios and allocations have one. */

@@ -1,4 +1,4 @@
-import type { LoadJob } from "../../bench/load/plan.js";
+import type { LoadJob } from "../../bench/load/plan.ts";
 import { note, print, step } from "../lib/report.ts";
 import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { BROWNOUTS, type Column, CROWDS, type LoadTable, QUOTAS, WAITS } from "./loadTables.ts";

@@ -6,7 +6,7 @@ import type {
 	LoadJob,
 	QuotaResult,
 	WaitResult,
-} from "../../bench/load/plan.js";
+} from "../../bench/load/plan.ts";
 
 /** The runs behind one column of a table, and the targets of their figures. */
 export interface Column {

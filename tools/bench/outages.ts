@@ -5,7 +5,7 @@ import type {
 	OutageLibrary,
 	OutageResult,
 	Trouble,
-} from "../../bench/outages/plan.js";
+} from "../../bench/outages/plan.ts";
 import { note, print, step } from "../lib/report.ts";
 import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";

@@ -1,5 +1,5 @@
 import { runLuauProgram } from "../host/runProgram.ts";
-import type { Bench, BenchCell } from "./cell.ts";
+import type { Bench, Cell } from "../../bench/cell.ts";
 
 export interface BenchOptions {
 	readonly seed: number;
@@ -22,7 +22,7 @@ const TIMED_PARTS = ["cpu", "busy"];
 
 async function playPart(place: string, part: Readonly<Record<string, string>>, options: BenchOptions): Promise<Bench> {
 	let head: Pick<Bench, "rows" | "libraries"> = { rows: [], libraries: [] };
-	const cells: Array<BenchCell> = [];
+	const cells: Array<Cell> = [];
 	await runLuauProgram(
 		{
 			places: [place],
@@ -46,7 +46,7 @@ async function playPart(place: string, part: Readonly<Record<string, string>>, o
 }
 
 /** So many crashes with Baton, in each latency profile. */
-export async function playCrashes(place: string, count: number, options: BenchOptions): Promise<Array<BenchCell>> {
+export async function playCrashes(place: string, count: number, options: BenchOptions): Promise<Array<Cell>> {
 	const parts = ["fast", "live"].map((profile) => ({ part: "crashes", profile, crashes: String(count) }));
 	const played = await Promise.all(parts.map((part) => playPart(place, part, options)));
 	return played.flatMap(({ cells }) => cells);

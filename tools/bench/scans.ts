@@ -1,4 +1,4 @@
-import type { CommitCostFigures, ScanFigures } from "../../bench/workloads/figures.js";
+import type { CommitCostFigures, ScanFigures } from "../../bench/workloads/figures.ts";
 import { note, print, step } from "../lib/report.ts";
 import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";

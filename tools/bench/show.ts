@@ -1,5 +1,5 @@
 import Table from "cli-table3";
-import type { Bench, BenchCell, BenchRow, Requests, Spread } from "./cell.ts";
+import type { Bench, Cell, Row, Requests, Spread } from "../../bench/cell.ts";
 
 const WORDS: Readonly<Record<keyof Requests, readonly [one: string, many: string]>> = {
 	updates: ["update", "updates"],
@@ -36,7 +36,7 @@ function secondsText(seconds: number): string {
 	return `${seconds.toFixed(seconds < 10 ? 2 : 1)} s`;
 }
 
-function waitText({ text, outcome = "joined", seconds = 0, onRoblox }: BenchCell): string {
+function waitText({ text, outcome = "joined", seconds = 0, onRoblox }: Cell): string {
 	if (text !== undefined) return text;
 	if (onRoblox !== undefined) return `${secondsText(seconds)} (${secondsText(onRoblox)})`;
 	const words = OUTCOMES[outcome] ?? `${outcome} after `;
@@ -44,7 +44,7 @@ function waitText({ text, outcome = "joined", seconds = 0, onRoblox }: BenchCell
 }
 
 /** What a row says of a library: counts, or the waits of both latency profiles as "fast / live". */
-function cellText(cells: ReadonlyArray<BenchCell>): string {
+function cellText(cells: ReadonlyArray<Cell>): string {
 	const [first] = cells;
 	if (first === undefined) return "";
 	if (first.micros !== undefined) return cpuText(first.micros);
@@ -84,7 +84,7 @@ function spreadText({ median, most }: Spread, between: string): string {
 }
 
 /** What became of players after crashes, a line for each latency profile. */
-export function crashesText(cells: ReadonlyArray<BenchCell>): string {
+export function crashesText(cells: ReadonlyArray<Cell>): string {
 	const lines = cells.flatMap(({ profile = "", crashes }) => {
 		if (crashes === undefined) return [];
 		const { count, kicked, waits, lost } = crashes;
@@ -96,7 +96,7 @@ export function crashesText(cells: ReadonlyArray<BenchCell>): string {
 
 /** The rows of the table by their parts, as texts. */
 function tableRows({ rows, libraries, cells }: Bench): Array<{ part: string; lines: Array<Array<string>> }> {
-	const isPlayed = ({ id }: BenchRow): boolean => cells.some((cell) => cell.row === id);
+	const isPlayed = ({ id }: Row): boolean => cells.some((cell) => cell.row === id);
 	const parts = Object.entries(PARTS).map(([part, title]) => ({
 		part: title,
 		lines: rows

@@ -1,4 +1,4 @@
-import type { EndFigures, OutageFigures, TradeFigures } from "../../bench/workloads/figures.js";
+import type { EndFigures, OutageFigures, TradeFigures } from "../../bench/workloads/figures.ts";
 import { note, print, step } from "../lib/report.ts";
 import { RESULTS_PAGE, type TableOptions, writeOrCompare } from "./document.ts";
 import { markdownTable } from "./show.ts";

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
+import { UsageError } from "../lib/usage.ts";
 import { RESULTS_PAGE, writeOrCompare } from "./document.ts";
 import { benchEconomy } from "./economy.ts";
 import { benchLoad } from "./load.ts";
@@ -43,9 +44,6 @@ type Arguments = Partial<
 
 /** The arguments of the published runs, which are the defaults. */
 const PUBLISHED = { seed: 1, crashes: { outages: 2, scans: 10, workloads: CRASHES } };
-
-/** A mistake on the command line. */
-export class UsageError extends Error {}
 
 function whole(flag: string, text: string): number {
 	if (!/^[1-9]\d*$/.test(text)) throw new UsageError(`--${flag} takes a whole number above 0, not "${text}"`);

@@ -1,7 +1,6 @@
 import { cpus } from "node:os";
-import { parseArgs } from "node:util";
 import { playBench, playBusy, playCpu, playCrashes, playReplay } from "../bench/play.ts";
-import type { Bench } from "../bench/cell.ts";
+import type { Bench } from "../../bench/cell.ts";
 import { benchChaosMap } from "../bench/chaosMap.ts";
 import { cpuFigures } from "../bench/cpuLimits.ts";
 import { benchDesk } from "../bench/desk.ts";
@@ -13,10 +12,10 @@ import { benchRecordServer } from "../bench/recordServer.ts";
 import { benchServerScale } from "../bench/serverScale.ts";
 import { benchJson, benchMarkdown, benchTable, crashesText, markdownTable } from "../bench/show.ts";
 import { benchTrades } from "../bench/trades.ts";
-import { benchWorkloads, UsageError, WORKLOADS_OPTIONS, WORKLOADS_USAGE } from "../bench/workloadsCommand.ts";
-import { textOf } from "../lib/failure.ts";
+import { benchWorkloads, WORKLOADS_OPTIONS, WORKLOADS_USAGE } from "../bench/workloadsCommand.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
+import { readArguments, runCommand, UsageError } from "../lib/usage.ts";
 
 const USAGE = `npm run bench              counts requests and waits on the emulated cloud, plays trades and escrows, then measures CPU
 npm run bench -- --json    prints the figures as JSON, on the last line
@@ -31,28 +30,19 @@ npm run bench -- --desk    counts the admin CLI's requests for 500 players, from
 npm run bench -- --server-scale   times listing, erasing and pruning at 20,000 and 200,000 records
 npm run bench -- --server  counts the requests a second that the record server handles; takes --write`;
 
-function readArguments() {
-	try {
-		return parseArgs({
-			options: {
-				...WORKLOADS_OPTIONS,
-				json: { type: "boolean" },
-				write: { type: "boolean" },
-				cpu: { type: "boolean" },
-				growth: { type: "boolean" },
-				map: { type: "boolean" },
-				replay: { type: "boolean" },
-				crashes: { type: "string" },
-				server: { type: "boolean" },
-				"server-scale": { type: "boolean" },
-				desk: { type: "boolean" },
-				help: { type: "boolean" },
-			},
-		}).values;
-	} catch (error) {
-		throw new UsageError(error instanceof Error ? error.message : String(error));
-	}
-}
+const OPTIONS = {
+	...WORKLOADS_OPTIONS,
+	json: { type: "boolean" },
+	write: { type: "boolean" },
+	cpu: { type: "boolean" },
+	growth: { type: "boolean" },
+	map: { type: "boolean" },
+	replay: { type: "boolean" },
+	crashes: { type: "string" },
+	server: { type: "boolean" },
+	"server-scale": { type: "boolean" },
+	desk: { type: "boolean" },
+} as const;
 
 function writeTable(what: string, table: string): void {
 	writeTableTo(RESULTS_PAGE, what, table);
@@ -97,14 +87,10 @@ function printTables(parts: ReadonlyArray<Bench>): void {
 }
 
 async function main(): Promise<void> {
-	const given = readArguments();
-	const { json, write, crashes, server, help } = given;
+	const given = readArguments(USAGE, OPTIONS, { allowPositionals: false }).values;
+	const { json, write, crashes, server } = given;
 	const count = Number(crashes ?? 1);
 	if (!Number.isInteger(count) || count < 1) throw new UsageError("--crashes takes a whole number");
-	if (help === true) {
-		print(USAGE);
-		return;
-	}
 	if (Object.keys(WORKLOADS_OPTIONS).some((flag) => flag in given)) {
 		if (!(await benchWorkloads(given))) process.exitCode = 1;
 		return;
@@ -151,10 +137,7 @@ async function main(): Promise<void> {
 	else printTables([bench, ...cpu]);
 }
 
-try {
+await runCommand(USAGE, async () => {
 	await main();
 	if (process.exitCode === 1) note('✖ The benchmark has failed. Look above for "missed" or "stale table".');
-} catch (error) {
-	note(error instanceof UsageError ? `${error.message}\n\n${USAGE}` : textOf(error));
-	process.exitCode = 1;
-}
+});

@@ -13,7 +13,7 @@ npm run docs -- --serve   also serves it on this computer, until Ctrl+C
 npm run docs -- --check   also tests its search and tabs in Chromium
 npm run docs -- --write   only generates the reference and docs/warnings.md from the source`;
 
-const { values } = readArguments(USAGE, process.argv.slice(2), {
+const { values } = readArguments(USAGE, {
 	serve: { type: "boolean" },
 	check: { type: "boolean" },
 	write: { type: "boolean" },

@@ -7,7 +7,7 @@ const USAGE = `npm run models              searches every case of the protocol's
 npm run models -- <words>   runs only the checks whose lines contain all of the words
 npm run models -- --trace   shows the way to each expected violation too`;
 
-const { values, positionals } = readArguments(USAGE, process.argv.slice(2), { trace: { type: "boolean" } });
+const { values, positionals } = readArguments(USAGE, { trace: { type: "boolean" } });
 const checks = checksFor(positionals);
 let wrong = 0;
 for (const check of checks) {

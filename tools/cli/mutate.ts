@@ -28,13 +28,17 @@ const SEEDS = { build: 300, life: 500, file: 100 };
 const NOT_HUNTING = /^test\/specs\/(cloud|simulation|orders)\//;
 
 const args = process.argv.slice(2).map((arg) => (arg === "--changed" ? "--changed=HEAD~" : arg));
-const { values, positionals } = readArguments(USAGE, args, {
-	changed: { type: "string" },
-	thorough: { type: "boolean" },
-	search: { type: "boolean" },
-	lifetimes: { type: "boolean" },
-	seeds: { type: "string" },
-});
+const { values, positionals } = readArguments(
+	USAGE,
+	{
+		changed: { type: "string" },
+		thorough: { type: "boolean" },
+		search: { type: "boolean" },
+		lifetimes: { type: "boolean" },
+		seeds: { type: "string" },
+	},
+	{ args },
+);
 const isRule = (word: string): boolean => /^(T\da?|[SEX]\d\d?|\d\d?)(\.\d+)?$/.test(word);
 const workers = availableParallelism();
 

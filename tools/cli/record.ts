@@ -8,7 +8,7 @@ const USAGE = `npm run record -- <format>
 Plays the scenes of test/specs/formats on the build of a stored format, from 1 to ${COMMITS.length}, and writes what it
 stored to test/fixtures/format<format>.`;
 
-const { positionals } = readArguments(USAGE, process.argv.slice(2), {});
+const { positionals } = readArguments(USAGE, {});
 const format = Number(positionals[0]);
 try {
 	if (COMMITS[format - 1] === undefined || positionals.length > 1) throw new StepFailure(USAGE);

@@ -1,12 +1,11 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import type { OrdersReport, SeedReport } from "../host/protocol.ts";
-import { textOf } from "../lib/failure.ts";
 import { requireLastRelease } from "../lib/releases.ts";
 import { note, print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
+import { readArguments, runCommand, UsageError } from "../lib/usage.ts";
 import { placeOfCommit } from "../simulate/commitPlace.ts";
 import { compareTraces } from "../simulate/compare.ts";
 import { search } from "../simulate/play.ts";
@@ -54,66 +53,57 @@ npm run simulate -- --small <case> --order <order>
 /** A search of so many games has to come by every rare state. */
 const LONG_SEARCH = 3000;
 
-class UsageError extends Error {}
-
-function readArguments() {
-	try {
-		const { values, positionals } = parseArgs({
-			allowPositionals: true,
-			options: {
-				seconds: { type: "string" },
-				count: { type: "string" },
-				first: { type: "string" },
-				compare: { type: "string" },
-				write: { type: "boolean" },
-				seed: { type: "string" },
-				game: { type: "string" },
-				keep: { type: "string" },
-				fleet: { type: "boolean" },
-				lifetimes: { type: "boolean" },
-				small: { type: "boolean" },
-				depth: { type: "string", default: "2" },
-				order: { type: "string" },
-				trace: { type: "boolean" },
-				help: { type: "boolean" },
-			},
-		});
-		const defaults = values.compare !== undefined ? COMPARED : { first: 1, count: Number.MAX_SAFE_INTEGER };
-		const numbers = {
-			seconds: Number(values.seconds ?? (values.count === undefined ? 60 : Number.MAX_SAFE_INTEGER)),
-			count: Number(values.count ?? defaults.count),
-			first: Number(values.first ?? defaults.first),
-			seed: Number(values.seed ?? 1),
-			depth: Number(values.depth),
-		};
-		for (const [name, value] of Object.entries(numbers)) {
-			const isSeed = name === "seed" || name === "first";
-			const isGood =
-				(name === "seconds" ? Number.isFinite(value) : Number.isSafeInteger(value)) && (isSeed || value >= 0);
-			const wanted = `a ${name === "seconds" ? "" : "whole "}number${isSeed ? "" : " from 0"}`;
-			if (!isGood || values[name as keyof typeof numbers]?.trim() === "")
-				throw new UsageError(`--${name} takes ${wanted}`);
-		}
-		if (values.game !== undefined && values.fleet === true)
-			throw new UsageError("--fleet is a game of its own, and takes no --game");
-		const other = (["game", "fleet", "compare", "small"] as const).find((name) => values[name] !== undefined);
-		if (values.lifetimes === true && other !== undefined)
-			throw new UsageError(`--lifetimes is a search of its own, and takes no --${other}`);
-		if (values.game !== undefined && !GAMES.includes(values.game))
-			throw new UsageError(`--game takes one of ${GAMES.join(", ")}`);
-		if (values.compare !== undefined) {
-			const unused = (["seconds", "small", "keep", "trace"] as const).find((name) => values[name] !== undefined);
-			if (unused !== undefined) throw new UsageError(`--compare takes no --${unused}`);
-			if (numbers.count === 0) throw new UsageError("--compare needs at least one seed");
-		}
-		const [only, ...others] = positionals;
-		if (only !== undefined && (values.small !== true || others.length > 0))
-			throw new UsageError(`"${others[0] ?? only}" is one argument too many`);
-		if (values.order !== undefined && only === undefined) throw new UsageError("--order is of one small case");
-		return { ...values, ...numbers, only, isSingle: values.seed !== undefined };
-	} catch (error) {
-		throw new UsageError(error instanceof Error ? error.message : String(error));
+/** Returns the arguments, with their numbers parsed. Throws if they do not fit together. */
+function checkedArguments() {
+	const { values, positionals } = readArguments(USAGE, {
+		seconds: { type: "string" },
+		count: { type: "string" },
+		first: { type: "string" },
+		compare: { type: "string" },
+		write: { type: "boolean" },
+		seed: { type: "string" },
+		game: { type: "string" },
+		keep: { type: "string" },
+		fleet: { type: "boolean" },
+		lifetimes: { type: "boolean" },
+		small: { type: "boolean" },
+		depth: { type: "string", default: "2" },
+		order: { type: "string" },
+		trace: { type: "boolean" },
+	});
+	const defaults = values.compare !== undefined ? COMPARED : { first: 1, count: Number.MAX_SAFE_INTEGER };
+	const numbers = {
+		seconds: Number(values.seconds ?? (values.count === undefined ? 60 : Number.MAX_SAFE_INTEGER)),
+		count: Number(values.count ?? defaults.count),
+		first: Number(values.first ?? defaults.first),
+		seed: Number(values.seed ?? 1),
+		depth: Number(values.depth),
+	};
+	for (const [name, value] of Object.entries(numbers)) {
+		const isSeed = name === "seed" || name === "first";
+		const isGood =
+			(name === "seconds" ? Number.isFinite(value) : Number.isSafeInteger(value)) && (isSeed || value >= 0);
+		const wanted = `a ${name === "seconds" ? "" : "whole "}number${isSeed ? "" : " from 0"}`;
+		if (!isGood || values[name as keyof typeof numbers]?.trim() === "")
+			throw new UsageError(`--${name} takes ${wanted}`);
 	}
+	if (values.game !== undefined && values.fleet === true)
+		throw new UsageError("--fleet is a game of its own, and takes no --game");
+	const other = (["game", "fleet", "compare", "small"] as const).find((name) => values[name] !== undefined);
+	if (values.lifetimes === true && other !== undefined)
+		throw new UsageError(`--lifetimes is a search of its own, and takes no --${other}`);
+	if (values.game !== undefined && !GAMES.includes(values.game))
+		throw new UsageError(`--game takes one of ${GAMES.join(", ")}`);
+	if (values.compare !== undefined) {
+		const unused = (["seconds", "small", "keep", "trace"] as const).find((name) => values[name] !== undefined);
+		if (unused !== undefined) throw new UsageError(`--compare takes no --${unused}`);
+		if (numbers.count === 0) throw new UsageError("--compare needs at least one seed");
+	}
+	const [only, ...others] = positionals;
+	if (only !== undefined && (values.small !== true || others.length > 0))
+		throw new UsageError(`"${others[0] ?? only}" is one argument too many`);
+	if (values.order !== undefined && only === undefined) throw new UsageError("--order is of one small case");
+	return { ...values, ...numbers, only, isSingle: values.seed !== undefined };
 }
 
 async function playSmall(
@@ -140,12 +130,8 @@ async function playSmall(
 }
 
 async function main(): Promise<boolean> {
-	const { seconds, count, first, seed, isSingle, trace, keep, ...modes } = readArguments();
-	const { small, fleet, lifetimes, game, help, compare, write, ...orders } = modes;
-	if (help === true) {
-		print(USAGE);
-		return true;
-	}
+	const { seconds, count, first, seed, isSingle, trace, keep, ...modes } = checkedArguments();
+	const { small, fleet, lifetimes, game, compare, write, ...orders } = modes;
 	if (write === true) {
 		writeFileSync(SEARCH_PAGE, await generateSearchPage());
 		print(`Updated ${SEARCH_PAGE}`);
@@ -205,9 +191,4 @@ async function main(): Promise<boolean> {
 	return !hasFailed && missed.length === 0;
 }
 
-try {
-	if (!(await main())) process.exitCode = 1;
-} catch (error) {
-	note(error instanceof UsageError ? `${error.message}\n\n${USAGE}` : textOf(error));
-	process.exitCode = 1;
-}
+await runCommand(USAGE, main);

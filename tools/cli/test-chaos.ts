@@ -1,13 +1,12 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { buildTradeWindows, playTradeWindow } from "../docs/tradeWindows.ts";
 import { compilePackage } from "../lib/compile.ts";
-import { StepFailure, textOf } from "../lib/failure.ts";
-import { note, print, step } from "../lib/report.ts";
+import { print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { checkTutorials } from "../lib/tutorials.ts";
+import { readArguments, runCommand, UsageError } from "../lib/usage.ts";
 import { packBaton, tarballIn } from "../release/tarball.ts";
 
 const USAGE = `npm run test:chaos                  plays ProfileStore's and ProfileService's tutorial games under the kit's chaos,
@@ -16,21 +15,11 @@ npm run test:chaos -- --games <n>   so many games
 npm run test:chaos -- --compare     also prints the summaries of both, side by side
 npm run test:chaos -- --window      plays the four versions of the example's trade window instead`;
 
-function readArguments() {
-	const options = {
-		games: { type: "string", default: "200" },
-		compare: { type: "boolean" },
-		window: { type: "boolean" },
-		help: { type: "boolean" },
-	} as const;
-	try {
-		const { values } = parseArgs({ options });
-		if (!/^[1-9]\d*$/.test(values.games)) throw new Error("--games takes a whole number, 1 or more");
-		return values;
-	} catch (error) {
-		throw new StepFailure(`${(error as Error).message}\n\n${USAGE}`);
-	}
-}
+const OPTIONS = {
+	games: { type: "string", default: "200" },
+	compare: { type: "boolean" },
+	window: { type: "boolean" },
+} as const;
 
 async function checkWindows(games: number): Promise<void> {
 	const folder = mkdtempSync(join(tmpdir(), "baton-windows-"));
@@ -43,16 +32,11 @@ async function checkWindows(games: number): Promise<void> {
 	}
 }
 
-try {
-	const { games, compare, window, help } = readArguments();
-	if (help === true) print(USAGE);
-	else {
-		await makeTestPlace();
-		await step("compile the package", compilePackage);
-		if (window === true) await checkWindows(Number(games));
-		else await checkTutorials({ games: Number(games), compares: compare, onResult: print });
-	}
-} catch (error) {
-	note(textOf(error));
-	process.exitCode = 1;
-}
+await runCommand(USAGE, async () => {
+	const { games, compare, window } = readArguments(USAGE, OPTIONS, { allowPositionals: false }).values;
+	if (!/^[1-9]\d*$/.test(games)) throw new UsageError("--games takes a whole number, 1 or more");
+	await makeTestPlace();
+	await step("compile the package", compilePackage);
+	if (window === true) await checkWindows(Number(games));
+	else await checkTutorials({ games: Number(games), compares: compare, onResult: print });
+});

@@ -25,7 +25,7 @@ npm run test:planted -- --no-bounds   plays only the farm's bugs, with one rule 
 
 const REQUIRED_SHARE = 5 / 6;
 
-const { values, positionals } = readArguments(USAGE, process.argv.slice(2), {
+const { values, positionals } = readArguments(USAGE, {
 	first: { type: "string", default: String(randomInt(1, 1e6)) },
 	game: { type: "string" },
 	"no-bounds": { type: "boolean", default: false },

@@ -11,7 +11,7 @@ npm run test:soak -- --short      plays about four virtual hours in each run, as
 npm run test:soak -- --seed <n>   sets the seed, which is otherwise 1
 npm run test:soak -- <text>       plays only the runs whose name contains the text, such as ProfileStore or shareWith`;
 
-const { values, positionals } = readArguments(USAGE, process.argv.slice(2), {
+const { values, positionals } = readArguments(USAGE, {
 	short: { type: "boolean", default: false },
 	seed: { type: "string", default: "1" },
 });

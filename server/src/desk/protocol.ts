@@ -1,4 +1,4 @@
-export type * from "../../../admin/protocol.js";
+export type * from "../../../admin/protocol.ts";
 
 /** How many calls run at a time. More would only wait longer for the rate limit, between their read and their write. */
 export const CALLS_AT_ONCE = 32;

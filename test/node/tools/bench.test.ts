@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import type { Bench } from "../../../tools/bench/cell.ts";
+import type { Bench } from "../../../bench/cell.ts";
 import { cpuFigures } from "../../../tools/bench/cpuLimits.ts";
 import { RESULTS_PAGE, withTable, writeOrCompare } from "../../../tools/bench/document.ts";
 import { missesOf } from "../../../tools/bench/limits.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Round } from "../../../bench/growth/figures.js";
+import type { Round } from "../../../bench/growth/figures.ts";
 import { judgeComparison, judgeGrowth } from "../../../tools/bench/growth.ts";
 import { missesOf } from "../../../tools/bench/limits.ts";
 
