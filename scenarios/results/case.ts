@@ -59,13 +59,9 @@ export interface Play {
 	readonly failure?: string;
 }
 
-/** One case in all latency profiles. */
-export interface PlayedCase extends CaseInfo {
-	readonly fast: Play;
-	readonly near: Play;
-	readonly live: Play;
-	readonly ok: boolean;
-}
+/** One case in the latency profiles `P`, and maybe in others. `ok` is true if all of its plays kept the promise. */
+export type PlayedCase<P extends Profile = Profile> = CaseInfo &
+	Readonly<Partial<Record<Profile, Play>> & Record<P, Play>> & { readonly ok: boolean };
 
 /** Whether a measurement in one latency profile is what was promised. */
 export function keepsPromise(promised: Promised, measured: Measured, profile = "live"): boolean {

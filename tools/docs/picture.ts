@@ -104,7 +104,12 @@ const fileOf = (name: string, theme: string): string => fromRoot("docs", "public
 export async function drawPictures(
 	place: string,
 ): Promise<ReadonlyArray<{ readonly path: string; readonly svg: string }>> {
-	const [played] = await playScenarios(place, { seed: 1, only: CASE, onProgress: () => {}, onLog: () => {} });
+	const [played] = await playScenarios(place, ["live"], {
+		seed: 1,
+		only: CASE,
+		onProgress: () => {},
+		onLog: () => {},
+	});
 	if (played === undefined) throw new Error(`the place has no case ${CASE}`);
 	const crash = crashOf(played.live);
 	return Object.entries(THEMES).flatMap(([theme, colours]) => [

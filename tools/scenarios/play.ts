@@ -5,7 +5,6 @@ import {
 	type Play,
 	type PlayedCase,
 	type Profile,
-	PROFILES,
 	type TimelineEntry,
 	keepsPromise,
 } from "../../scenarios/results/case.ts";
@@ -65,11 +64,15 @@ async function playProfile(
 	return played;
 }
 
-/** Plays the scenarios in all latency profiles, each in a VM of its own. */
-export async function playScenarios(place: string, options: PlayOptions): Promise<Array<PlayedCase>> {
-	const runs = await Promise.all(PROFILES.map((profile) => playProfile(place, profile, options)));
+/** Plays the scenarios in each of `profiles`, in a VM of its own. */
+export async function playScenarios<P extends Profile>(
+	place: string,
+	profiles: ReadonlyArray<P>,
+	options: PlayOptions,
+): Promise<Array<PlayedCase<P>>> {
+	const runs = await Promise.all(profiles.map((profile) => playProfile(place, profile, options)));
 	return [...runs[0]!].map(([id, { info }]) => {
-		const plays = PROFILES.map((profile, index) => {
+		const plays = profiles.map((profile, index) => {
 			const played = runs[index]!.get(id);
 			if (played === undefined) throw new Error(`the case ${id} was not played in the profile ${profile}`);
 			return [profile, played.play] as const;

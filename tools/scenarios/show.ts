@@ -1,5 +1,7 @@
+import { styleText } from "node:util";
 import {
 	type Measured,
+	type Play,
 	type PlayedCase,
 	type Profile,
 	PROFILES,
@@ -10,16 +12,10 @@ import { traceHash } from "../../scenarios/results/traceHash.ts";
 import { HIGHLIGHTS } from "./highlights.ts";
 import { stepsOf } from "./steps.ts";
 
-const isColoured = process.stdout.isTTY && process.env.NO_COLOR === undefined;
-
-function coloured(code: number, text: string): string {
-	return isColoured ? `\u001b[${code}m${text}\u001b[0m` : text;
-}
-
-const bold = (text: string): string => coloured(1, text);
-const red = (text: string): string => coloured(31, text);
-const green = (text: string): string => coloured(32, text);
-const grey = (text: string): string => coloured(90, text);
+const bold = (text: string): string => styleText("bold", text);
+const red = (text: string): string => styleText("red", text);
+const green = (text: string): string => styleText("green", text);
+const grey = (text: string): string => styleText("gray", text);
 
 const SERVICES: Readonly<Record<Profile, string>> = {
 	fast: "minimal latencies",
@@ -94,36 +90,44 @@ function promiseText(promised: Promised, profile: Profile): string {
 	return `${outcome}${wait}${maxLostSeconds === undefined ? "" : `, at most ${maxLostSeconds} s of progress lost`}`;
 }
 
-function isKeptIn(played: PlayedCase, profile: Profile): boolean {
-	const { measured, failure } = played[profile];
-	return failure === undefined && keepsPromise(played.promised, measured, profile);
+/** A case in any latency profiles. */
+type AnyCase = PlayedCase<never>;
+type Run = Play & { readonly profile: Profile; readonly isKept: boolean };
+
+/** Returns the plays of a case, in the order of the latency profiles. */
+function runsOf(played: AnyCase): ReadonlyArray<Run> {
+	return PROFILES.flatMap((profile) => {
+		const play = played[profile];
+		if (play === undefined) return [];
+		const isKept = play.failure === undefined && keepsPromise(played.promised, play.measured, profile);
+		return [{ ...play, profile, isKept }];
+	});
 }
 
 /** What was promised in one latency profile, over what happened. */
-function comparison(played: PlayedCase, profile: Profile): Array<string> {
-	const { measured, failure } = played[profile];
+function comparison(played: AnyCase, { profile, measured, failure, isKept }: Run): Array<string> {
 	const { outcome, waitSeconds, lostSeconds } = measured;
 	const lost = lostSeconds === undefined ? "" : `, ${lostSeconds.toFixed(2)} s of progress lost`;
 	const happened =
 		failure === undefined ? `${outcome} after ${waitSeconds.toFixed(2)} s${lost}` : "an error ended the case";
 	return [
-		`${mark(isKeptIn(played, profile))} With ${SERVICES[profile]} (${profile})`,
+		`${mark(isKept)} With ${SERVICES[profile]} (${profile})`,
 		`    promised: ${promiseText(played.promised, profile)}`,
 		`    happened: ${happened}`,
 	];
 }
 
 /** What a case is about, and each run in which it has broken its promise. */
-function details(played: PlayedCase, width: number): Array<string> {
-	const broken = PROFILES.flatMap((profile) => (isKeptIn(played, profile) ? [] : comparison(played, profile)));
+function details(played: AnyCase, width: number): Array<string> {
+	const broken = runsOf(played).flatMap((run) => (run.isKept ? [] : comparison(played, run)));
 	return [grey(`    ${wrap(played.title, width, 4)}`), ...broken.map((line) => `    ${line}`)];
 }
 
 /** A few cases in plain words, and every case that has broken its promise. Throws if one of the few was not played. */
-function highlightsText(cases: ReadonlyArray<PlayedCase>, width: number): string {
+function highlightsText(cases: ReadonlyArray<PlayedCase<"near">>, width: number): string {
 	const intro =
-		`Baton ran ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers. ` +
-		`Among them, with ${SERVICES.near}:`;
+		`Baton ran ${cases.length} cases of rejoins, crashes and trades on emulated Roblox servers, ` +
+		`with ${SERVICES.near}. Among them:`;
 	const kept = HIGHLIGHTS.flatMap(({ id, event, ending }) => {
 		const played = cases.find((one) => one.id === id);
 		if (played === undefined) throw new Error(`the place has no case ${id}`);
@@ -192,11 +196,11 @@ function caseText(played: PlayedCase, profile: Profile, isTraced: boolean, width
 		grey(`trace ${traceHash(timeline)}`),
 		"",
 		wrap(`The promise is "${outcome}"${outcome in OUTCOMES ? `: ${OUTCOMES[outcome]}` : ""}.`, width),
-		...PROFILES.flatMap((one) => comparison(played, one)),
+		...runsOf(played).flatMap((run) => comparison(played, run)),
 	].join("\n");
 }
 
-function verdictText(cases: ReadonlyArray<PlayedCase>, width: number): string {
+function verdictText(cases: ReadonlyArray<AnyCase>, width: number): string {
 	const broken = cases.filter(({ ok }) => !ok).map(({ id }) => id);
 	if (cases.length === 0) return red("No case was run.");
 	if (broken.length > 0) return red(wrap(`A promise is broken: ${broken.join(", ")}.`, width));
@@ -220,8 +224,8 @@ function profileOf({ near, live }: View): Profile {
 	return live === true ? "live" : near === true ? "near" : "fast";
 }
 
-/** The other delays and the counts stand only in the tables. */
-function isBrief({ only, all, near, live, counts }: View): boolean {
+/** Returns true if `view` asks for {@link briefText}. The other latencies and the counts are only in the tables. */
+export function isBrief({ only, all, near, live, counts }: View): boolean {
 	return only === undefined && ![all, near, live, counts].includes(true);
 }
 
@@ -242,26 +246,31 @@ function hintsText(view: View): string {
 	return hints.join("\n");
 }
 
-/** The scenarios for people: a few cases, all or one, the verdict, and how to see more. */
+/** The scenarios for people who gave no flag: a few cases, the verdict, and how to see more. */
+export function briefText(cases: ReadonlyArray<PlayedCase<"near">>, view: View): string {
+	const keptCount = cases.filter(({ ok }) => ok).length;
+	const count = keptCount < cases.length ? [`${keptCount} of ${cases.length} cases keep their promise.`] : [];
+	return [highlightsText(cases, view.width), ...count, verdictText(cases, view.width), hintsText(view)].join("\n\n");
+}
+
+/** The scenarios for people: all cases or one, the verdict, and how to see more. */
 export function scenariosText(cases: ReadonlyArray<PlayedCase>, view: View): string {
 	const { only, trace, counts, width } = view;
 	const single = cases.find(({ id }) => id === only);
 	const parts: Array<string> = [];
 	if (single !== undefined) parts.push(caseText(single, profileOf(view), trace === true, width));
 	if (counts === true) parts.push(countsText(cases, width));
-	else if (single === undefined) parts.push((isBrief(view) ? highlightsText : overviewText)(cases, width));
-	const keptCount = cases.filter(({ ok }) => ok).length;
-	if (isBrief(view) && keptCount < cases.length)
-		parts.push(`${keptCount} of ${cases.length} cases keep their promise.`);
+	else if (single === undefined) parts.push(overviewText(cases, width));
 	return [...parts, verdictText(cases, width), hintsText(view)].join("\n\n").trimEnd();
 }
 
 /** The errors that ended cases early. */
-export function failuresText(cases: ReadonlyArray<PlayedCase>): string {
+export function failuresText(cases: ReadonlyArray<AnyCase>): string {
 	const lines: Array<string> = [];
-	for (const { id, fast, near, live } of cases) {
-		for (const [profile, { failure }] of Object.entries({ fast, near, live })) {
-			if (failure !== undefined) lines.push(red(`✖ ${id} (${profile})`), `  ${failure.replaceAll("\n", "\n  ")}`);
+	for (const played of cases) {
+		for (const { profile, failure } of runsOf(played)) {
+			if (failure !== undefined)
+				lines.push(red(`✖ ${played.id} (${profile})`), `  ${failure.replaceAll("\n", "\n  ")}`);
 		}
 	}
 	return lines.join("\n");

@@ -99,7 +99,7 @@ const silent = { onProgress: () => undefined, onLog: () => undefined };
 
 test("every case plays to its verdict: outcome, wait and trace are those of npm start", async () => {
 	const scenarios = new Map(
-		(await playScenarios(place, { seed: 1, ...silent })).map((played) => [played.id, played]),
+		(await playScenarios(place, ["fast", "live"], { seed: 1, ...silent })).map((played) => [played.id, played]),
 	);
 	const page = await open("");
 	for (const { id, isCompared } of shownCases) {
@@ -258,7 +258,11 @@ test("a link shows the same thing: case, seed, speed, latency", async () => {
 	assert.equal(await page.locator("#seed").inputValue(), "42");
 	assert.equal(await page.locator('input[name="speed"]:checked').inputValue(), "16");
 	await toTheEnd(page);
-	const [played] = await playScenarios(place, { seed: 42, only: "other-server-save-failed", ...silent });
+	const [played] = await playScenarios(place, ["fast", "live"], {
+		seed: 42,
+		only: "other-server-save-failed",
+		...silent,
+	});
 	expectSame(await verdict(page), played!.fast, "the link");
 	// What is chosen goes into the address, and the address shows the same thing again.
 	await choose(page, "#seed", "7");

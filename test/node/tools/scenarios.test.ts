@@ -176,8 +176,9 @@ const SCENARIOS = Array.from({ length: 60 }, (_, index) => ({
 	near: { ...PLAYED.near, measured: { ...PLAYED.near.measured, lostSeconds: 2 } },
 }));
 
-function told(cases: ReadonlyArray<PlayedCase>, view: Partial<View> = {}): string {
-	return stripVTControlCharacters(scenariosText(cases, { width: 80, seed: 1, ...view }));
+function told(cases: ReadonlyArray<PlayedCase<"near">>): string {
+	const played = cases.map((one) => ({ ...one, fast: undefined, live: undefined }));
+	return stripVTControlCharacters(briefText(played, { width: 80, seed: 1 }));
 }
 
 test("without a flag, five cases and the count of all fit one screen of 80 by 24", () => {
@@ -185,21 +186,26 @@ test("without a flag, five cases and the count of all fit one screen of 80 by 24
 	assert.ok(text.split("\n").length <= 22, text);
 	for (const line of text.split("\n")) assert.ok(line.length <= 80, line);
 	assert.equal(text.match(/^✔/gm)?.length, 5);
+	assert.match(text, /^Baton ran 60 cases[^.]*with\s+Roblox's\s+latencies\./);
 	assert.match(text, /loads after 11\.5 s[^]*in all 60 cases\.\n\n.*npm start -- --all\n/);
 	assert.throws(() => told(SCENARIOS.slice(1)), /has no case/);
 	assert.throws(() => told(SCENARIOS.map((one) => ({ ...one, near: PLAYED.near }))), /has not measured/);
 });
 
 test("that screen shows each case that has broken its promise, and tells no good ending of it", () => {
-	const fast = { measured: { ...MEASURED, waitSeconds: 12.5 }, timeline: [] };
+	const near = { measured: { ...MEASURED, waitSeconds: 13.5 }, timeline: [] };
 	const broken = ["receipt-crash", "case-40"];
-	const text = told(SCENARIOS.map((one) => (broken.includes(one.id) ? { ...one, fast, ok: false } : one)));
-	for (const id of broken) assert.match(text, new RegExp(`✖ ${id}\\n[^✔]*?happened: joined after 12\\.50 s`));
+	const text = told(SCENARIOS.map((one) => (broken.includes(one.id) ? { ...one, near, ok: false } : one)));
+	for (const id of broken) assert.match(text, new RegExp(`✖ ${id}\\n[^✔]*?happened: joined after 13\\.50 s`));
 	assert.doesNotMatch(text, /exactly once/);
 	assert.match(text, /58 of 60 cases keep their promise\.\n\nA promise is broken: receipt-crash, case-40\./);
 });
 
 test("--all, and the delays without a case, show the table of all cases", () => {
-	for (const view of [{ all: true }, { near: true }, { live: true }])
-		assert.equal(told(SCENARIOS, view).match(/^✔/gm)?.length, 60);
+	assert.ok(isBrief({ width: 80, seed: 1 }));
+	for (const flag of [{ all: true }, { near: true }, { live: true }]) {
+		const view = { width: 80, seed: 1, ...flag };
+		assert.ok(!isBrief(view));
+		assert.equal(stripVTControlCharacters(scenariosText(SCENARIOS, view)).match(/^✔/gm)?.length, 60);
+	}
 });
