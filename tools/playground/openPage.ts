@@ -6,6 +6,8 @@ export interface OpenOptions {
 	readonly dark?: boolean;
 	readonly calm?: boolean;
 	readonly touch?: boolean;
+	/** Removes JavaScript Promise Integration from the page's workers, as in browsers that lack it. */
+	readonly lacksJspi?: boolean;
 }
 
 /** Opens the playground and waits for its first recording. Its errors and warnings are added to `problems`. */
@@ -25,6 +27,13 @@ export async function openPage(
 	page.on("console", (message) => {
 		if (message.type() === "error" || message.type() === "warning") problems.push(message.text());
 	});
+	if (options.lacksJspi === true) {
+		await page.route("**/worker*.js", async (route) => {
+			const response = await route.fetch();
+			const body = `delete WebAssembly.Suspending; delete WebAssembly.promising;\n${await response.text()}`;
+			await route.fulfill({ response, body });
+		});
+	}
 	await page.goto(url);
 	await page.locator('.show[data-ready="true"], .problem').first().waitFor({ timeout: 60_000 });
 	return page;

@@ -122,6 +122,14 @@ test("every case plays to its verdict: outcome, wait and trace are those of npm 
 	}
 });
 
+test("the page plays in a browser without JSPI", async () => {
+	const page = await open("", { lacksJspi: true });
+	const [worker] = page.workers();
+	assert.match(worker!.url(), /\/worker[^/]*\.js$/);
+	await toTheEnd(page);
+	assert.match(await page.locator(".verdict").innerText(), /\(met\)/);
+});
+
 interface Row {
 	readonly library: string;
 	readonly wait: number;
