@@ -4,7 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import { type Measured, type PlayedCase, type TimelineEntry, keepsPromise } from "../../../scenarios/results/case.ts";
 import { traceHash } from "../../../scenarios/results/traceHash.ts";
 import { HIGHLIGHTS } from "../../../tools/scenarios/highlights.ts";
-import { type View, scenariosJson, scenariosText } from "../../../tools/scenarios/show.ts";
+import { briefText, isBrief, type View, scenariosJson, scenariosText } from "../../../tools/scenarios/show.ts";
 import { stepsOf } from "../../../tools/scenarios/steps.ts";
 
 const MEASURED: Measured = {
