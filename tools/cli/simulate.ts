@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { OrdersReport, SeedReport } from "../host/protocol.ts";
 import { requireLastRelease } from "../lib/releases.ts";
-import { note, print, step } from "../lib/report.ts";
+import { print, step } from "../lib/report.ts";
 import { makeTestPlace } from "../lib/testPlace.ts";
 import { readArguments, runCommand, UsageError } from "../lib/usage.ts";
 import { placeOfCommit } from "../simulate/commitPlace.ts";

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { buildTradeWindows, playTradeWindow } from "../docs/tradeWindows.ts";
 import { compilePackage } from "../lib/compile.ts";
 import { print, step } from "../lib/report.ts";
-import { makeTestPlace } from "../lib/testPlace.ts";
 import { checkTutorials } from "../lib/tutorials.ts";
 import { readArguments, runCommand, UsageError } from "../lib/usage.ts";
 import { packBaton, tarballIn } from "../release/tarball.ts";
@@ -35,7 +34,6 @@ async function checkWindows(games: number): Promise<void> {
 await runCommand(USAGE, async () => {
 	const { games, compare, window } = readArguments(USAGE, OPTIONS, { allowPositionals: false }).values;
 	if (!/^[1-9]\d*$/.test(games)) throw new UsageError("--games takes a whole number, 1 or more");
-	await makeTestPlace();
 	await step("compile the package", compilePackage);
 	if (window === true) await checkWindows(Number(games));
 	else await checkTutorials({ games: Number(games), compares: compare, onResult: print });

@@ -3,7 +3,6 @@ import { mkdirSync } from "node:fs";
 import { compilePackage } from "../lib/compile.ts";
 import { StepFailure, textOf } from "../lib/failure.ts";
 import { note, print, step } from "../lib/report.ts";
-import { makeTestPlace } from "../lib/testPlace.ts";
 import { readArguments } from "../lib/usage.ts";
 import {
 	checkCorrectGame,
@@ -38,7 +37,6 @@ try {
 	const filter = positionals.join(" ");
 	const games = Object.keys(PLANTED).filter((game) => game === (only ?? game) && hasBug(game, filter));
 	if (games.length === 0) throw new StepFailure("No planted bug has that game and name. See tools/planted.");
-	await makeTestPlace();
 	await step("compile the package", compilePackage);
 	mkdirSync(FOLDER, { recursive: true });
 	const model = await makeModel(FOLDER);

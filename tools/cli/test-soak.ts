@@ -7,7 +7,7 @@ import { fullPlans, nameOf, shortPlans } from "../soak/plans.ts";
 
 const USAGE = `npm run test:soak                 plays one server for a virtual week, on a driver and on each drop-in, and fails
                                   if anything that it holds grows; runs of a day add logStore, shareWith and httpBackend
-npm run test:soak -- --short      plays about four virtual hours in each run, as test:rest does
+npm run test:soak -- --short      plays about four virtual hours in each run, as test:all does
 npm run test:soak -- --seed <n>   sets the seed, which is otherwise 1
 npm run test:soak -- <text>       plays only the runs whose name contains the text, such as ProfileStore or shareWith`;
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { StepFailure } from "../lib/failure.ts";
-import { runKitSources, writeGame } from "../lib/kitGames.ts";
+import { runBuiltKit, writeGame } from "../lib/kitGames.ts";
 import { makeGame, type Packed } from "../lib/packedGame.ts";
 import { fromRoot } from "../lib/root.ts";
 import { makeModel } from "../release/model.ts";
@@ -79,7 +79,7 @@ export async function buildTradeWindows({ tarball, folder }: Packed): Promise<Ar
 
 /** Plays chaos games, and returns a summary. Throws if a rule breaks or no trade commits. Needs the test place. */
 export async function playTradeWindow({ title, project }: TradeWindow, games: number): Promise<string> {
-	const { code, output } = await runKitSources("chaos", project, "--games", String(games));
+	const { code, output } = await runBuiltKit("chaos", project, "--games", String(games));
 	const trades = /Trades that Baton committed +([1-9]\d*)/.exec(output)?.[1];
 	if (code !== 0 || trades === undefined)
 		throw new StepFailure(`${WINDOW_FOLDER} (${title}) breaks a rule or commits no trade`, output);

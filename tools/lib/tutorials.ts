@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { makeModel } from "../release/model.ts";
 import { StepFailure } from "./failure.ts";
-import { runKitSources, runKitSourcesIn, writeGame } from "./kitGames.ts";
+import { runBuiltKit, runBuiltKitIn, writeGame } from "./kitGames.ts";
 import { fromRoot } from "./root.ts";
 
 /** A game of `test/tutorials`, and the library that it runs on. */
@@ -53,7 +53,7 @@ export async function checkTutorials({ games, compares = false, onResult }: Tuto
 		const model = await makeModel(folder);
 		const flags = ["--games", String(games), "--keep-going"];
 		for (const tutorial of TUTORIALS) {
-			const { code, output } = await runKitSources(
+			const { code, output } = await runBuiltKit(
 				"chaos",
 				projectOf(tutorial, "promised.luau", folder, model),
 				...flags,
@@ -67,7 +67,7 @@ export async function checkTutorials({ games, compares = false, onResult }: Tuto
 		if (!compares) return;
 		for (const tutorial of TUTORIALS) projectOf(tutorial, "gifts.luau", folder, model);
 		for (const { title } of TUTORIALS.filter(({ original }) => original !== undefined)) {
-			const { output } = await runKitSourcesIn(folder, ["chaos", title, "--compare", `Baton.${title}`, ...flags]);
+			const { output } = await runBuiltKitIn(folder, ["chaos", title, "--compare", `Baton.${title}`, ...flags]);
 			onResult(`\n${output.trim()}`);
 		}
 	} finally {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { StepFailure } from "../lib/failure.ts";
-import { runKitSources, writeGame } from "../lib/kitGames.ts";
+import { runBuiltKit, writeGame } from "../lib/kitGames.ts";
 import { fromRoot } from "../lib/root.ts";
 import { BUGS, type Bugs, type Edit } from "./bugs.ts";
 import { FARM_BUGS } from "./farmBugs.ts";
@@ -42,7 +42,7 @@ function search(name: string, edits: ReadonlyArray<Edit>, games: number, measure
 		"default.project.json": { $className: "DataModel", ServerScriptService: service },
 		...plant([...edits, ...(lacksBounds ? WITHOUT_BOUNDS : [])], game),
 	});
-	return runKitSources("chaos", folder, "--first", String(firstSeed), "--games", String(games), "--whole");
+	return runBuiltKit("chaos", folder, "--first", String(firstSeed), "--games", String(games), "--whole");
 }
 
 /** Returns true if the game has a bug whose name contains `filter`. */

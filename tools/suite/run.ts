@@ -15,17 +15,23 @@ const SLOWEST_FILES = 20;
 const LEAVES_OUT = { short: "quick", rest: "rest", all: undefined };
 
 async function runSelected(tally: Tally, selection: Selection): Promise<void> {
-	const { specs, node } = filesMatching(selection.words);
+	const { words, title } = selection;
+	const matching = filesMatching(words);
+	const { specs } = matching;
+	// A Node test file must run to tell its titles, and many first build something.
+	const node = title !== undefined && specs.length > 0 ? [] : matching.node;
 	if (specs.length + node.length === 0) {
-		const words = selection.words.map((word) => `"${word}"`).join(" and ");
-		throw new StepFailure(`No test file has ${words} in its path. The tests are in test/specs and test/node.`);
+		const quoted = words.map((word) => `"${word}"`).join(" and ");
+		throw new StepFailure(
+			`No test file has ${quoted} in its path. The tests are in test/specs and test/node. To select by title, use --title.`,
+		);
 	}
 	const integration = node.filter(usesBuilds);
 	// An integration test would discard a partial build.
 	const compile = integration.length > 0 ? compileTests : compileEditedTests;
 	if (specs.length > 0) await checkSpecs(tally, await makeSpecPlace(compile), selection);
 	for (const files of [node.filter((file) => !usesBuilds(file)), integration])
-		await runNodeTests(tally, files, { listsTests: true });
+		await runNodeTests(tally, files, { listsTests: true, title });
 }
 
 async function runScope(tally: Tally, scope: Scope, selection: Selection): Promise<void> {
@@ -47,15 +53,15 @@ async function runScope(tally: Tally, scope: Scope, selection: Selection): Promi
 	await Promise.all([specs, integration, runNodeTests(tally, independent, options)]);
 }
 
-/** Runs the tests of a scope. If `args` has words, runs instead all tests of the files whose path contains every word. */
+/** Runs the tests of a scope. If `args` has words or a title, runs instead the tests that those select. */
 export async function runSuite(scope: Scope, args: ReadonlyArray<string>): Promise<void> {
 	const selection = selectionOf(args);
-	const hasWords = selection.words.length > 0;
+	const isSelected = selection.words.length > 0 || selection.title !== undefined;
 	const tally = new Tally({ onFailures: printFailures });
 	logProgress();
-	await tally.guard("tests", () => (hasWords ? runSelected(tally, selection) : runScope(tally, scope, selection)));
-	finish(tally, selection.tellsTimes ? Infinity : scope === "short" || hasWords ? 0 : SLOWEST_FILES);
-	if (scope === "short" && !hasWords) print("npm run test:all also runs the slow tests, lint and format.");
+	await tally.guard("tests", () => (isSelected ? runSelected(tally, selection) : runScope(tally, scope, selection)));
+	finish(tally, selection.tellsTimes ? Infinity : scope === "short" || isSelected ? 0 : SLOWEST_FILES);
+	if (scope === "short" && !isSelected) print("npm run test:all also runs the slow tests, lint and format.");
 }
 
 /** Runs one Node test file as a command, or only its tests whose title contains `title`. Returns whether all passed. */

@@ -2,7 +2,7 @@ import { filesBelow, fromRoot } from "../lib/root.ts";
 
 /**
  * The tests of `npm test`, of `npm run test:rest` and of `npm run test:all`. The first two have no test in common.
- * Only the third plays all fixed seeds.
+ * The third adds the tests that only measure.
  */
 export type Scope = "short" | "rest" | "all";
 
@@ -25,7 +25,8 @@ export function matchesWords(file: string, words: ReadonlyArray<string>): boolea
 
 /** Returns the Node test files that a scope runs. */
 export function nodeFilesOf(scope: Scope): Array<string> {
-	const scopeOf = (file: string): Scope => (file.endsWith(".long.test.ts") ? "rest" : "short");
+	const scopeOf = (file: string): Scope =>
+		file.endsWith(".full.test.ts") ? "all" : file.endsWith(".long.test.ts") ? "rest" : "short";
 	return filesBelow("test/node", ".test.ts").filter(
 		(file) => !BY_NAME_ONLY.test(file) && (scope === "all" || scope === scopeOf(file)),
 	);

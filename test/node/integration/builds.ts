@@ -3,9 +3,8 @@ import { join } from "node:path";
 import { compilePackage, compileTests } from "../../../tools/lib/compile.ts";
 import type { Packed } from "../../../tools/lib/packedGame.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
-import { makeTestPlace } from "../../../tools/lib/testPlace.ts";
 import { unlessUnchanged } from "../../../tools/lib/unchanged.ts";
-import { packKit } from "../../../tools/release/kit.ts";
+import { buildTestKit, packKit } from "../../../tools/release/kit.ts";
 import { makeModel } from "../../../tools/release/model.ts";
 import { buildServer } from "../../../tools/release/serverPackage.ts";
 import { packBaton, tarballIn } from "../../../tools/release/tarball.ts";
@@ -14,17 +13,16 @@ import { tempFolder } from "../support/tempFolder.ts";
 // Each function first compiles what it needs. They write to shared folders, so integration tests run one file at a time.
 
 const PACKED = "build/packed";
-const KIT = ["api", "cli", "host", "package.json"].map((name) => `kit/${name}`);
 
 /** Returns the tarballs of Baton and the kit, with a new folder for games. Packs them only if their sources changed. */
 export async function packedPackages(): Promise<Required<Packed>> {
-	const testPlace = await makeTestPlace();
+	await buildTestKit();
 	await compilePackage();
-	const inputs = ["out", "client", "package.json", "build/test", "tools", ...KIT];
+	const inputs = ["out", "client", "package.json", "tools", "kit/out", "kit/package.json"];
 	await unlessUnchanged("packed", { inputs, outputs: [PACKED] }, async () => {
 		mkdirSync(fromRoot(PACKED), { recursive: true });
 		await packBaton(fromRoot(PACKED));
-		await packKit(testPlace, fromRoot(PACKED));
+		await packKit(fromRoot(PACKED));
 	});
 	const tarballOf = (name: string): string => tarballIn(fromRoot(PACKED), name);
 	return { tarball: tarballOf("baton"), kit: tarballOf("baton-kit"), folder: tempFolder() };

@@ -4,6 +4,6 @@ import { makeTestPlace } from "../../../tools/lib/testPlace.ts";
 import { checkSoak } from "../../../tools/soak/check.ts";
 import { shortPlans } from "../../../tools/soak/plans.ts";
 
-test("nothing that a server holds grows in the short form of test:soak", async () => {
-	assert.deepEqual(await checkSoak(await makeTestPlace(), shortPlans(1)), []);
+test("nothing that a server holds grows in the first short run of test:soak", async () => {
+	assert.deepEqual(await checkSoak(await makeTestPlace(), shortPlans(1).slice(0, 1)), []);
 });

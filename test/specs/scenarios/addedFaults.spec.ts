@@ -57,7 +57,7 @@ function beside(id: string, mishaps: string): Array<Beside> {
 
 export = () => {
 	for (const { id } of cases) {
-		it(`${id} ends with known, whole balances after each fault at several moments [long]`, () => {
+		it(`${id} ends with known, whole balances after each fault at several moments [full]`, () => {
 			const plain = record(id, "");
 			const [since, { endsAt }] = [plain.since!, plain];
 			const all = [math.max(0, since - LEAD_SECONDS), ...SHARES.map((share) => since + share * (endsAt - since))];
@@ -73,7 +73,7 @@ export = () => {
 	}
 
 	for (const id of ["crash-play-kept", "trade-committed", "transaction-mixed-stores", "limited-drop"]) {
-		it(`${id} survives a second fault while the players rejoin, and while their data is saved [long]`, () => {
+		it(`${id} survives a second fault while the players rejoin, and while their data is saved [full]`, () => {
 			const first = `crash.S1@${record(id, "").since! + 0.5}`;
 			const once = record(id, first);
 			const flaws = new Array<string>();
@@ -88,7 +88,7 @@ export = () => {
 	}
 
 	for (const { id } of [...crashRows, ...handoffRows]) {
-		it(`${id} has measured coins for every library after each server's crash [long]`, () => {
+		it(`${id} has measured coins for every library after each server's crash [full]`, () => {
 			const plain = record(id, "");
 			for (const crash of buttonsAt(plain, plain.since! + 0.1).filter((button) => holds(button, "crash"))) {
 				const rows = beside(id, crash);

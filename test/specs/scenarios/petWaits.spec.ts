@@ -5,12 +5,12 @@ import { must, same } from "../assertions";
 import { Game, SETTLE_SECONDS } from "../game";
 
 export = () => {
-	it("changing servers with a large inventory takes 4.2 s at Studio's latencies, and at most 5 s [long]", () => {
+	it("changing servers with a large inventory takes 4.2 s at Studio's latencies, and at most 5 s [full]", () => {
 		const { waits, kicked } = measureHops(baton, 18, 2.3, 2);
 		must(kicked === 0 && waits.median <= 4.2 && waits.most <= 5, `${waits.median} s, at most ${waits.most} s`);
 	});
 
-	it("all players of a server can move to another one within the request budget [long]", () => {
+	it("all players of a server can move to another one within the request budget [full]", () => {
 		const { kicked, throttled } = measureHops(baton, 50, 0, 2);
 		same(`${kicked} ${throttled}`, "0 0", "those kicked, and the throttled requests");
 	});
@@ -29,7 +29,7 @@ export = () => {
 		});
 	});
 
-	it("a trade between large inventories takes 2.6 s [long]", () => {
+	it("a trade between large inventories takes 2.6 s [full]", () => {
 		const { median } = measureTradeWaits(baton, 2)!;
 		must(median <= 2.6, `${median} s`);
 	});

@@ -6,7 +6,7 @@ import { boot } from "../host";
 
 export = () => {
 	for (const library of [peers(boot)[0], profileService(boot)]) {
-		it(`the unmodified ${library.name} takes as long on the emulator as on Roblox, within 15 % [long]`, () => {
+		it(`the unmodified ${library.name} takes as long on the emulator as on Roblox, within 15 % [full]`, () => {
 			const times = replay(library, 2);
 			for (const step of STEPS) {
 				const real = ON_ROBLOX[library.name][step];
@@ -17,7 +17,7 @@ export = () => {
 
 	for (const library of [baton, ...dropIns(boot)]) {
 		const goal = HOP_GOALS[library.name];
-		it(`${library.name} changes servers within ${goal} s, and waits behind a full request queue as the originals do [long]`, () => {
+		it(`${library.name} changes servers within ${goal} s, and waits behind a full request queue as the originals do [full]`, () => {
 			const { hopKept, hopReleased, throttled } = replay(library, 2);
 			must(
 				math.max(hopKept, hopReleased) <= goal,

@@ -14,7 +14,7 @@ function missesOf(open: OpenHost, plan: CrashPlan): string {
 // A small sample of `npm run bench -- --workloads --churn 2000`, and of `--trades`.
 export = () => {
 	for (const [workload] of pairs(workloads)) {
-		it(`rule T1.5: the workload ${workload} meets the benchmark's limits after a crash, with 1 player and with 12 [long]`, () => {
+		it(`rule T1.5: the workload ${workload} meets the benchmark's limits after a crash, with 1 player and with 12 [full]`, () => {
 			expect(missesOf(openBaton, { workload, players: 1, seed: 1, sessions: [40] })).to.equal("");
 			expect(missesOf(openBaton, { workload, players: 12, seed: 1, sessions: [20, 15] })).to.equal("");
 		});
@@ -41,19 +41,19 @@ export = () => {
 		expectText(misses, "seconds lost: ", "torn gifts: ", "kicks: ");
 	});
 
-	it("a busy server with 12 trades a minute meets the benchmark's limits for crashes and saves [long]", () => {
+	it("a busy server with 12 trades a minute meets the benchmark's limits for crashes and saves [full]", () => {
 		const plan: TradePlan = { game: "coins", tradesPerMinute: 12, seed: 1, savingSeconds: 120, shortSessions: 1 };
 		const figures = measureTrades(plan);
 		expect(figures.trades > 0).to.equal(true);
 		expect(tradeMisses(plan, figures).join("; ")).to.equal("");
 	});
 
-	it("a server with 30 trades a minute that closes or crashes in an outage half-saves no transfer [long]", () => {
+	it("a server with 30 trades a minute that closes or crashes in an outage half-saves no transfer [full]", () => {
 		const figures = measureEnds({ game: "coins", tradesPerMinute: 30, seed: 1, ends: 2 });
 		expect(`${figures.stuck} ${endMisses(figures).join("; ")}`).to.equal("2 ");
 	});
 
-	it("servers that shut down leave no log behind, and one that crashes does [long]", () => {
+	it("servers that shut down leave no log behind, and one that crashes does [full]", () => {
 		const figures = measureChurn(40, 1);
 		expect(churnMisses(figures).join("; ")).to.equal("");
 		expect(figures.quarters[0].memoryBytes + figures.quarters[0].spills).to.equal(0);

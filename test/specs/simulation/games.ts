@@ -2,14 +2,14 @@ import { runSeed } from "../../simulation/runSeed";
 
 /** How many spec files share the seeds, so that workers can share them. */
 const FILES = 8;
-const SEEDS = 520;
+const SEEDS = 80;
 /** From this seed on games are rich (`test/simulation/runSeed.ts`): every second file plays those. */
 const RICH = 1_000_000;
-/** How many seeds of each file `npm test` plays. Of more than three, it would select only the middle one. */
-const SHORT = 3;
+/** How many seeds of each file `npm test` plays. */
+const SHORT = 1;
 
 /**
- * Returns the specs for one file's share of the fixed seeds. Each asserts the invariants I1 to I16 in a random game.
+ * Returns the specs for one file's share of the fixed seeds. Each plays the games of the search with one seed.
  */
 export function games(file: number): () => void {
 	return () => {

@@ -42,7 +42,8 @@ export = () => {
 				);
 			});
 
-			it(`${title}: a mix with the last release loses no more than two servers of that release [long]`, () => {
+			const mark = library === "DataDriver" && each === CASES[0] ? "[long]" : "[full]";
+			it(`${title}: a mix with the last release loses no more than two servers of that release ${mark}`, () => {
 				const { create } = releasedDropIn("profileStore");
 				const old =
 					library === "DataDriver"

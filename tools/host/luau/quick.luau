@@ -2,6 +2,8 @@
 
 -- In the title of an `it` or a `describe`: each of its specs takes long.
 local LONG = "[long]"
+-- The same for specs that only `npm run test:all` runs.
+local FULL = "[full]"
 -- So many cases of a loop all run. Of more, only the middle one does.
 local FEW = 3
 
@@ -12,7 +14,7 @@ return function(specs: { Spec }): { Spec }
 	-- The cases of an enumeration are those that one `it` makes in a loop: their functions begin at the same line.
 	local enumerations: { [string]: { Spec } } = {}
 	for _, spec in specs do
-		if string.find(spec.name, LONG, 1, true) then
+		if string.find(spec.name, LONG, 1, true) or string.find(spec.name, FULL, 1, true) then
 			table.insert(leftOut, spec)
 		else
 			local origin = table.concat({ debug.info(spec.callback, "sl") }, ":")

@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { buildTradeWindows, playTradeWindow } from "../../../../tools/docs/tradeWindows.ts";
-import { runKitSources } from "../../../../tools/lib/kitGames.ts";
+import { runBuiltKit } from "../../../../tools/lib/kitGames.ts";
 import { packedPackages } from "../builds.ts";
 
 const windows = await buildTradeWindows(await packedPackages());
 
 for (const { title, project } of windows) {
 	test(`the manual's trade window passes its specs: ${title}`, async () => {
-		const { code, output } = await runKitSources("test", project, "--strict");
+		const { code, output } = await runBuiltKit("test", project, "--strict");
 		assert.equal(code, 0, output);
 	});
 }

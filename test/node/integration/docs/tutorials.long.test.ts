@@ -9,10 +9,9 @@ import {
 	textOfProgram,
 } from "../../../../tools/docs/blocks.ts";
 import { StepFailure } from "../../../../tools/lib/failure.ts";
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
+import { runBuiltKit, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { makeGame } from "../../../../tools/lib/packedGame.ts";
 import { fromRoot } from "../../../../tools/lib/root.ts";
-import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel, packedPackages } from "../builds.ts";
 import { petsChaos } from "./chaosSamples.ts";
@@ -51,7 +50,6 @@ const luauOf = (page: string): ReadonlyArray<string> =>
 
 const projectOf = (game: string): string => join(game, "default.project.json");
 
-await makeTestPlace();
 const model = await builtModel(tempFolder());
 
 function newGame(): string {
@@ -68,7 +66,7 @@ async function expectKit(
 	code: number,
 	text: string | RegExp,
 ): Promise<void> {
-	const run = await runKitSources(...args);
+	const run = await runBuiltKit(...args);
 	if (run.code === code && (typeof text === "string" ? run.output.includes(text) : text.test(run.output))) return;
 	const wanted = `the game of ${page} should exit with ${code}, and say "${String(text)}"`;
 	throw new StepFailure(wanted, `${wanted}. It said:\n${run.output}`);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { join } from "node:path";
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
+import { runBuiltKit, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { fromRoot } from "../../../../tools/lib/root.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel } from "../builds.ts";
@@ -14,6 +14,6 @@ test("rule E29: one function's script timeout does not stop the other players' s
 	const game = writeGame(tempFolder(), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: service },
 	});
-	const { code, output } = await runKitSources("test", join(game, "default.project.json"));
+	const { code, output } = await runBuiltKit("test", join(game, "default.project.json"));
 	assert.equal(code, 0, output);
 });

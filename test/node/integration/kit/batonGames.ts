@@ -1,10 +1,8 @@
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
+import { runBuiltKit, writeGame } from "../../../../tools/lib/kitGames.ts";
 import type { Finished } from "../../../../tools/lib/process.ts";
-import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 import { builtModel } from "../builds.ts";
 
-await makeTestPlace();
 const model = await builtModel(tempFolder());
 
 /** Writes a game whose scripts lie beside Baton, and returns its folder. */
@@ -15,5 +13,5 @@ export function gameOnBaton(files: Readonly<Record<string, string>>, folder = te
 
 /** Searches four games on Baton, without shortening a trace. */
 export function searchFiles(files: Readonly<Record<string, string>>, ...flags: Array<string>): Promise<Finished> {
-	return runKitSources("chaos", gameOnBaton(files), "--games", "4", "--whole", ...flags);
+	return runBuiltKit("chaos", gameOnBaton(files), "--games", "4", "--whole", ...flags);
 }

@@ -1,9 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
 import { searchGame } from "./chaosGames.ts";
-
-await makeTestPlace();
 
 /** Sets `forged` once a forgery has arrived, which counts as a fault. */
 const FORGED = `on("Pay", function(_, amount) Data.forged = Data.forged or amount ~= 5 end)`;

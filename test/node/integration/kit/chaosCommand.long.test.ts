@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
-import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { runBuiltKit, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 
 const LOAD = `game.Players.PlayerAdded:Connect(function(player)
@@ -145,8 +144,6 @@ const CASES: Readonly<Record<string, Case>> = {
 	},
 };
 
-await makeTestPlace();
-
 for (const [title, { main, chaos, other, flags = [], code, says }] of Object.entries(CASES)) {
 	test(`baton-kit chaos reports on ${title}`, async () => {
 		const folder = tempFolder();
@@ -159,7 +156,7 @@ for (const [title, { main, chaos, other, flags = [], code, says }] of Object.ent
 			"other/chaos.luau": other ?? "",
 		});
 		const compare = other === undefined ? [] : ["--compare", join(folder, "other.project.json")];
-		const run = await runKitSources("chaos", folder, "--games", "4", ...flags, ...compare);
+		const run = await runBuiltKit("chaos", folder, "--games", "4", ...flags, ...compare);
 		const has = (text: string | RegExp): boolean =>
 			typeof text === "string" ? run.output.includes(text) : text.test(run.output);
 		const isSaid = says.every(has) && !has("Aborted(");

@@ -1,4 +1,4 @@
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
+import { runBuiltKit, writeGame } from "../../../../tools/lib/kitGames.ts";
 import type { Finished } from "../../../../tools/lib/process.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 
@@ -30,7 +30,7 @@ chaos.loadsPlayers, chaos.actions, chaos.rules = false, chaos.actions or {}, cha
 for _, attack in { "slowCalls", "exploiters", "forgedTriggers" } do chaos[attack] = chaos[attack] or false end
 return chaos`,
 	});
-	return runKitSources("chaos", folder, ...(flags.includes("--seed") ? [] : ["--games", "6"]), ...flags);
+	return runBuiltKit("chaos", folder, ...(flags.includes("--seed") ? [] : ["--games", "6"]), ...flags);
 }
 
 export const verdictOf = ({ output }: Finished): string => /^\d+ games?, .*|^Broken.*/m.exec(output)?.[0] ?? output;

@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
-import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { runBuiltKit, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
-
-await makeTestPlace();
 
 /** Plays a game whose one action invokes `handler` with `args`. The handler breaks the rule by calling `alarm`. */
 async function play(options: string, args: string, handler: string, ...flags: Array<string>): Promise<string> {
@@ -23,7 +20,7 @@ async function play(options: string, args: string, handler: string, ...flags: Ar
 			${options}
 		}`,
 	});
-	return (await runKitSources("chaos", folder, "--games", "8", ...flags)).output;
+	return (await runBuiltKit("chaos", folder, "--games", "8", ...flags)).output;
 }
 
 const RACE = `if seen[player] then alarm() end
@@ -115,8 +112,8 @@ test("the module that the command suggests finds a repeated id, and allows two i
 			local data = { coins = 0, items = { "Sword", "Sword", { id = "Rex" }, { id = "Rex" } } }
 			game:GetService("DataStoreService"):GetDataStore("PlayerData"):SetAsync("Player_1", data)`,
 	});
-	const { output } = await runKitSources("chaos", folder);
+	const { output } = await runBuiltKit("chaos", folder);
 	writeGame(folder, { "src/chaos.luau": output.slice(output.indexOf("return {")) });
-	const search = await runKitSources("chaos", folder, "--games", "1", "--whole");
+	const search = await runBuiltKit("chaos", folder, "--games", "1", "--whole");
 	assert.match(search.output, /Broken: no item id exists twice\s+Rex/);
 });

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { SAMPLE_LANGUAGES } from "../../../../tools/docs/blocks.ts";
-import { runKitSources } from "../../../../tools/lib/kitGames.ts";
+import { runBuiltKit } from "../../../../tools/lib/kitGames.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 import { sampleInLuau } from "../docs/inLuau.ts";
 import { gameOnBaton, searchFiles } from "./batonGames.ts";
@@ -43,7 +43,7 @@ test("test fails that game too, unless the spec expects the warning", async () =
 			cloud:startServer():join(1):buy(1)
 		end) end`;
 		const game = gameOnBaton({ ...PAYS_NOTHING, "src/shop.spec.luau": spec });
-		return runKitSources("test", join(game, "default.project.json"));
+		return runBuiltKit("test", join(game, "default.project.json"));
 	};
 	const { code, output } = await run("");
 	assert.equal(code, 1, output);
@@ -88,7 +88,7 @@ const migrating = (body: string, rest = ""): Record<string, string> =>
 
 test("a correct game's report begins with its verdict and the migrations that never ran, and fits a screen", async () => {
 	const game = gameOnBaton({ ...migrating('error("boom")'), ...moduleWith("") });
-	const { code, output } = await runKitSources("chaos", game, "--games", "12");
+	const { code, output } = await runBuiltKit("chaos", game, "--games", "12");
 	assert.equal(code, 0, output);
 	assert.match(output, /^12 games.*every rule was kept; left out: 1 migration\n\nNot reached:\n.*\n +more gems\n/);
 	assert.match(output, /\nWarnings, which --whole prints: .{1,100}\n+$/);
@@ -107,7 +107,7 @@ for (const language of SAMPLE_LANGUAGES) {
 				{ ...migrating(body, prints), "src/update.spec.luau": spec },
 				join(folder, "update"),
 			);
-			return runKitSources("test", join(update, "default.project.json"));
+			return runBuiltKit("test", join(update, "default.project.json"));
 		};
 		const correct = await run("data.gems += 1 return data");
 		assert.equal(correct.code, 0, correct.output);

@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
-import { runKitSources, writeGame } from "../../../../tools/lib/kitGames.ts";
-import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
+import { runBuiltKit, writeGame } from "../../../../tools/lib/kitGames.ts";
 import { tempFolder } from "../../support/tempFolder.ts";
 
 const SPEC = `local Cloud = require("@baton-kit").Cloud
@@ -90,12 +89,11 @@ return function()
 end`;
 
 test("the kit emulates the common calls about a player", async () => {
-	await makeTestPlace();
 	const game = writeGame(tempFolder(), {
 		"default.project.json": { $className: "DataModel", ServerScriptService: { Game: { $path: "src" } } },
 		"src/calls.spec.luau": SPEC,
 	});
-	const { code, output } = await runKitSources("test", join(game, "default.project.json"), "--strict");
+	const { code, output } = await runBuiltKit("test", join(game, "default.project.json"), "--strict");
 	assert.equal(code, 0, output);
 	assert.match(output, /^5 passed, 0 failed/m);
 });

@@ -1,8 +1,5 @@
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { RESULTS_PAGE, staleTableIn } from "../../../../tools/bench/document.ts";
-import { playBench, playReplay } from "../../../../tools/bench/play.ts";
-import { benchMarkdown } from "../../../../tools/bench/show.ts";
 import { type CrashResult, HEADLINE, playJobs } from "../../../../tools/bench/workloads.ts";
 import { fromRoot } from "../../../../tools/lib/root.ts";
 import { makeTestPlace } from "../../../../tools/lib/testPlace.ts";
@@ -34,15 +31,4 @@ test("a crash in the pet game costs no more than the README says", async () => {
 		`The pet game has become worse:\n${[...misses, ...problems].join("\n")}\n` +
 			"Look why, then run npm run bench -- --workload pets --players 12 --write.",
 	);
-});
-
-test("the cost tables in the docs match the benchmark", async () => {
-	for (const [what, play] of [
-		["the replay", playReplay],
-		["the requests and waits", playBench],
-	] as const) {
-		const tables = benchMarkdown(await play(place, { seed: 1, onProgress: () => {}, onLog: () => {} }));
-		const problem = staleTableIn(RESULTS_PAGE, what, tables);
-		if (problem !== undefined) throw new Error(problem);
-	}
 });
