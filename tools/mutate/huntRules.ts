@@ -1,5 +1,4 @@
-import { pathToFileURL } from "node:url";
-import { fromRoot } from "../lib/root.ts";
+import { importRobloxModule } from "../lib/robloxModule.ts";
 import { BEFORE_SPECS, type Catch, type Ground, type Job, playJobs } from "./play.ts";
 
 /** What this side knows of a mutant of `test/mutants`. */
@@ -30,12 +29,7 @@ export function isCaught({ caught, problem }: RuleVerdict): boolean {
 
 /** The mutants of the protocol's rules: modules of the test place that Node can read, too. */
 export async function readRuleMutants(): Promise<ReadonlyArray<RuleMutant>> {
-	// The path is a variable, so that the type check of the tools skips this module: it uses Roblox's types.
-	const path = fromRoot("test", "mutants", "index.ts");
-	const { ruleMutants } = (await import(pathToFileURL(path).href)) as {
-		readonly ruleMutants: ReadonlyArray<RuleMutant>;
-	};
-	return ruleMutants;
+	return (await importRobloxModule<{ ruleMutants: Array<RuleMutant> }>("test", "mutants", "index.ts")).ruleMutants;
 }
 
 /** How many titles and comments of a spec module name one of these rules, as in `it("rule 5.4: …` or `// Protocol 1.1`. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
 import { format, resolveConfig } from "prettier";
 import { withTable } from "../bench/document.ts";
+import { importRobloxModule } from "../lib/robloxModule.ts";
 import { fromRoot } from "../lib/root.ts";
 
 export const SEARCH_PAGE = fromRoot("docs", "internals", "search.md");
@@ -9,10 +9,10 @@ export const WRITE_COMMAND = "npm run simulate -- --write";
 
 type Row = Readonly<Record<string, string | number | undefined>>;
 
-/** The rows of a table that a module of the search exports. Its types are those of roblox-ts, so it is imported by URL. */
+/** The rows of a table that a module of the search exports. */
 export async function rowsOf(file: string, name: string): Promise<Array<Row>> {
-	const url = pathToFileURL(fromRoot("test", "simulation", file)).href;
-	return Object.values(((await import(url)) as Record<string, Record<string, Row>>)[name]!);
+	const module = await importRobloxModule<Record<string, Record<string, Row>>>("test", "simulation", file);
+	return Object.values(module[name]!);
 }
 
 /** `columns` maps each field to its heading. */
