@@ -47,7 +47,7 @@ export = () => {
 		});
 
 		for (const where of ["the same", "another"]) {
-			it(`ends the player's session on ${where} server within 2 s, and the record is not recreated`, () => {
+			it(`rule 12.1: ends the player's session on ${where} server within 2 s, and the record is not recreated`, () => {
 				simulate({}, (world) => {
 					const here = new Game(world).attach();
 					const there = where === "another" ? new Game(world).attach() : here;
@@ -78,7 +78,7 @@ export = () => {
 			});
 		}
 
-		it("is not undone by a save that arrives late", () => {
+		it("rule 12.1: is not undone by a save that arrives late", () => {
 			play((lobby, world) => {
 				const { profile } = lobby.join();
 				lobby.set(profile, 5).unwrap();
@@ -160,7 +160,7 @@ export = () => {
 			});
 		});
 
-		it("removes the player's data from a crashed trade's journal, and the partner still gets their result", () => {
+		it("rule 12.1: removes the player's data from a crashed trade's journal, and the partner still gets their result", () => {
 			crashedTrade((fresh, world) => {
 				fresh.run(() => fresh.driver.erase(1)).unwrap();
 				const journal = theJournal(world);

@@ -21,7 +21,7 @@ function takeGifts(profile: StoreProfile<Data>): void {
 
 export = () => {
 	describe("a drop-in's load after a crash", () => {
-		it("recovers nested changes, user ids and metadata from 4 s before the crash, within 14 s", () =>
+		it("rule T1.3: recovers nested changes, user ids and metadata from 4 s before the crash, within 14 s", () =>
 			play((lobby, world) => {
 				const profile = lobby.start();
 				const { pets } = profile.Data;

@@ -380,7 +380,7 @@ export = () => {
 	});
 
 	describe("a stopped server's lock", () => {
-		it("is taken only 30 s after the heartbeat map was lost", () => {
+		it("rule 3.2: is taken only 30 s after the heartbeat map was lost", () => {
 			play((first, world) => {
 				const second = new Game(world, { driver: { lockWaitSeconds: 60 } }).attach();
 				first.join(7);
@@ -409,7 +409,7 @@ export = () => {
 			});
 		});
 
-		it("without a primary log, is not taken by a server with under 13 s of its own heartbeats", () => {
+		it("rule 3.2: without a primary log, is not taken by a server with under 13 s of its own heartbeats", () => {
 			play((first, world) => {
 				first.join(7);
 				first.server.crash();

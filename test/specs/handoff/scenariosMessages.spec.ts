@@ -64,7 +64,7 @@ export = () => {
 		});
 
 		describe(`messages and handoff, with ${profile} latency`, () => {
-			it("repeated or late requests for an earlier lock get a reply, and do not end the current session", () => {
+			it("I15: repeated or late requests for an earlier lock get a reply, and do not end the current session", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const first = servers.settle(s1, 5);
@@ -86,7 +86,7 @@ export = () => {
 				});
 			});
 
-			it("after a lost reply, polling finds the lock free within 2 s, and nothing is saved twice", () => {
+			it("I15: after a lost reply, polling finds the lock free within 2 s, and nothing is saved twice", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const { profile: held } = servers.settle(s1, 5, 1);
@@ -105,7 +105,7 @@ export = () => {
 				});
 			});
 
-			it("a reply that arrives before the release is stored does not let the requester take the lock", () => {
+			it("I15: a reply that arrives before the release is stored does not let the requester take the lock", () => {
 				withServers({ profile }, (servers, world) => {
 					const { s1, s2 } = servers;
 					const { profile: held } = servers.settle(s1, 5, 1);

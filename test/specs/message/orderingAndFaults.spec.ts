@@ -83,7 +83,7 @@ export = () => {
 		});
 	});
 
-	it("rule 9.16: a message whose change the game has reverted is not applied again after a crash", () => {
+	it("rules 9.16 and T2.4: a message whose change the game has reverted is not applied again after a crash", () => {
 		withPosts({}, ([here, there], world) => {
 			world.wait(SETTLE_SECONDS);
 			const { profile } = there.join();
@@ -172,7 +172,7 @@ export = () => {
 		});
 	});
 
-	it("an autosave stores the newest data after the game has reverted a message's change", () => {
+	it("rule T3.2: an autosave stores the newest data after the game has reverted a message's change", () => {
 		withPosts({}, ([here], world) => {
 			const [profile, friend] = [here.join().profile, here.join(8).profile];
 			world.wait(SETTLE_SECONDS);

@@ -25,7 +25,7 @@ export = () => {
 			});
 		});
 
-		it("to a player on this server changes the profile immediately, and the next save stores the change", () => {
+		it("rule 9.12: to a player on this server changes the profile immediately, and the next save stores the change", () => {
 			withPosts({}, ([here]) => {
 				const { profile } = here.join();
 				expect(here.send(3).unwrap()).to.equal("queued");

@@ -25,7 +25,7 @@ function pay(here: Post, coins: number, id?: string) {
 
 export = () => {
 	describe("a transaction that pays another player with ctx.send", () => {
-		it("changes both the payer and an offline recipient, and leaves no marker behind", () => {
+		it("rule 10.4: changes both the payer and an offline recipient, and leaves no marker behind", () => {
 			withPosts({}, ([here], world) => {
 				world.store(STORE).set(KEY, recordOf(10));
 				const { profile } = here.join();

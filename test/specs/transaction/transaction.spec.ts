@@ -373,7 +373,7 @@ export = () => {
 				({ profiles }) => transaction(profiles, (ctx) => ctx.set(profiles[1], undefined as never)),
 			],
 			[
-				"ctx.get of a profile that is not a participant",
+				"rule 10.4: ctx.get of a profile that is not a participant",
 				"of this transaction",
 				({ profiles }) =>
 					transaction([profiles[1]], (ctx) => {

@@ -27,7 +27,7 @@ export = () => {
 		});
 	});
 
-	it("rule T1.5: all 400 players of a crashed server recover their data as of the last log write [long]", () => {
+	it("rules T1.5 and T3.5: all 400 players of a crashed server recover their data as of the last log write [long]", () => {
 		play((first, world) => {
 			const users = new Array<number>();
 			for (let user = 1000000001; user <= 1000000400; user++) users.push(user);

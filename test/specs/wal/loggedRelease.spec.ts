@@ -214,7 +214,7 @@ export = () => {
 	});
 
 	describe("a holder whose DataStore writes fail keeps the lock", () => {
-		it("while its log fails too, and a player who returns to that server gets the same profile", () => {
+		it("rule T4a.2: while its log fails too, and a player who returns to that server gets the same profile", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const { player, profile, outage } = stall(servers);
@@ -230,7 +230,7 @@ export = () => {
 			});
 		});
 
-		it("if the changes are too large for the MemoryStore log, since a handoff would lose them", () => {
+		it("rule T4a.2: if the changes are too large for the MemoryStore log, since a handoff would lose them", () => {
 			interface Notes extends Coins {
 				readonly notes?: string;
 			}
@@ -264,7 +264,7 @@ export = () => {
 	});
 
 	describe("a player who returns to a holder that cannot save, and has offered the lock to other servers,", () => {
-		it("gets the profile once the DataStore works, and other servers can no longer take the lock", () => {
+		it("rule T4a.4: gets the profile once the DataStore works, and other servers can no longer take the lock", () => {
 			withServers({}, (servers, world) => {
 				const { s1, s2 } = servers;
 				const outage = released(servers, world);
@@ -317,6 +317,20 @@ export = () => {
 				expect(arrival.seconds < 6).to.equal(true);
 				outage.remove();
 				expectIn(servers, world, s2, arrival, 9);
+			});
+		});
+
+		it("rule T4a.5: is kicked while the DataStore fails, even if no write of the release can have been applied", () => {
+			withServers({}, (servers, world) => {
+				const { s1, s2 } = servers;
+				const { player, profile } = stall(servers);
+				world.wait(CACHE_SECONDS);
+				s2.set(s2.join().profile, 11);
+				s1.server.leave(player);
+				const back = s1.arrive();
+				expect(back.cause?.type).to.equal("already_loaded");
+				expect(s1.server.kicks.size()).to.equal(2);
+				expect(profile.active).to.equal(false);
 			});
 		});
 

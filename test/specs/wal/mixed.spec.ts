@@ -87,7 +87,7 @@ export = () => {
 		});
 	});
 
-	it("a log in an unknown format is ignored: the load waits for the lock to expire and gets the last save [long]", () => {
+	it("rule T5.12: a log in an unknown format is ignored: the load waits for the lock to expire and gets the last save [long]", () => {
 		playWith({}, (second, world) => {
 			const host = crashed(world, 9);
 			const { memory } = world.services.memory;

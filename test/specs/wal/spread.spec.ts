@@ -15,9 +15,8 @@ function slowClock({ clocks, world }: Server) {
 	return { clock };
 }
 
-// Rule T1.3.
 export = () => {
-	it("a log write prepared over several frames captures all players at one moment, although they change every frame", () => {
+	it("rule T1.3: a log write prepared over several frames captures all players at one moment, although they change every frame", () => {
 		withTown(
 			PLAYERS,
 			(town, world) => {
