@@ -19,8 +19,6 @@ const OVERLOAD_SECONDS = 30;
 
 /** The keys of one store that decide requests. Nothing here yields unless it says so. */
 export class SharedKeys {
-	/** Maps each shard's key to its stock's number of shards. */
-	public readonly shardCounts = new Map<string, number>();
 	private readonly queues = new Map<string, KeyQueue>();
 	/** How many payments are being saved whose requests go to this store. */
 	private saving = 0;
@@ -36,8 +34,11 @@ export class SharedKeys {
 		this.saved = new ConditionVariable(context.store.platform);
 	}
 
-	/** Returns the queue for `key`. Do not keep it across a yield, because an idle queue is discarded. */
-	public queueOf(key: string): KeyQueue {
+	/**
+	 * Returns the queue for `key`, which is one of `shards` that share a load. Do not keep it across a yield, because an
+	 * idle queue is discarded.
+	 */
+	public queueOf(key: string, shards = 1): KeyQueue {
 		const known = this.queues.get(key);
 		if (known !== undefined) return known;
 		const queue = new KeyQueue(
@@ -46,7 +47,7 @@ export class SharedKeys {
 				archive: this.archive,
 				isLoadedHere: this.isLoadedHere,
 				awaitPayments: (deadline) => this.saved.until(() => this.saving === 0, deadline),
-				onWait: (busy, seconds) => this.noteWait(busy, seconds),
+				onWait: (busy, seconds) => this.noteWait(busy, seconds, shards),
 				onIdle: (idle) => this.queues.delete(idle),
 			},
 			key,
@@ -68,10 +69,10 @@ export class SharedKeys {
 		return result;
 	}
 
-	private noteWait(key: string, seconds: number): void {
+	private noteWait(key: string, seconds: number, shardsNow: number): void {
 		if (seconds < OVERLOAD_SECONDS) return;
 		const { store, metric } = this.context;
-		const shards = math.ceil(((this.shardCounts.get(key) ?? 1) * seconds) / FAIR_SECONDS);
+		const shards = math.ceil((shardsNow * seconds) / FAIR_SECONDS);
 		metric("escrow.overloaded", seconds);
 		if (shards < 2 * this.advised) return;
 		this.advised = shards;
