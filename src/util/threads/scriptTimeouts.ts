@@ -38,7 +38,7 @@ export function warnOfTimeout(platform: Platform, what: string): void {
  *   that is nested over 80 deep. So Baton defers work with `deferWithFallback` (rule E30), and lint rejects a plain
  *   `defer`.
  * - A loop must not freeze the server again and again. So `decide` and a batch of messages are not retried after a
- *   timeout, and a `Worker`, a lockless edit and `OnSave` in scans only once.
+ *   timeout, and a `Worker`, a lockless update and `OnSave` in scans only once.
  * - Undoing a commit's function also undoes direct writes to any drop-in's `Data` between the timeout and the repair.
  *
  * Invariant (rule E29): a dead thread counts as one that threw, and nothing is done for a thread that is alive.
