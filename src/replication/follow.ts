@@ -15,7 +15,7 @@ export type ReportProblem = (key: string, problem: string) => void;
 
 /**
  * Calls `begin` when a player's profile loads. The function that it returns runs immediately, and synchronously after
- * each change until the player leaves. Neither may yield. Works before and after `attach`.
+ * each change until the player leaves. Neither may yield.
  */
 export function followProfiles<T extends object>(
 	driver: DataDriver<T>,

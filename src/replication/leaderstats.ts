@@ -20,7 +20,7 @@ export interface LeaderstatsOptions {
  * in the `leaderstats` folder is reused, and an IntValue rounds the number. Your other values in that folder are kept.
  * Columns are in alphabetical order, unless you pass `options.order`.
  *
- * Call it before or after `driver.attach`. Does not yield. Throws if an argument is invalid.
+ * Does not yield. Throws if an argument is invalid.
  */
 export function leaderstats<T extends object>(
 	driver: DataDriver<T>,

@@ -37,7 +37,7 @@ export function replicate<T extends object>(
  * `pick` returns a table of storable values and must not yield. If it throws, Baton logs a warning and the client keeps
  * its current data. NaN and infinity are sent; other values that cannot be stored are omitted with a warning.
  *
- * Call it before or after `driver.attach`. Does not yield. Throws if an argument is invalid or the name is in use.
+ * Does not yield. Throws if an argument is invalid or the name is in use.
  */
 export function replicate<T extends object>(
 	driver: DataDriver<T>,
