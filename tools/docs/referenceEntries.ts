@@ -228,6 +228,7 @@ editing(change: (data: Draft<T>, info: ReceiptInfo) => boolean, path?: EditPath)
 export const EXAMPLES: Readonly<Record<string, string>> = {
 	"driver.attach": "getting-started.md",
 	"driver.lockless": "shared-keys.md#lockless-profiles",
+	"lockless.queue": "shared-keys.md#lockless-profiles",
 	"driver.message": "messages.md",
 	"driver.profileOf": "getting-started.md#4-wait-until-the-data-has-loaded",
 	"driver.observe": "recipes.md#offline-earnings",

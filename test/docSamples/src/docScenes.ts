@@ -64,9 +64,9 @@ export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 	setCoins: sendCoins,
 	buyListing: {
 		ann: { coins: 100 },
-		prepare: ({ server, bob, names: { listing } }) =>
+		prepare: ({ server, bob, listItem, names: { listing } }) =>
 			server.run(() => {
-				listing.update(() => ({ seller: bob.userId, price: 30, item: "sword" }));
+				listing.queue(listItem, { seller: bob.userId, price: 30, item: "sword" });
 				listing.save().unwrap();
 			}),
 		mayWait: true,

@@ -3,7 +3,7 @@ import { Cloud } from "@rbxts/baton-kit";
 import { Crowd, NO_AMOUNTS, storedIn, sumOf } from "./crowd";
 import { LANGUAGES } from "./languages";
 
-// The recipes of docs/shared-keys.md and the example's market, on several servers. Each interface is what
+// The recipes of docs/shared-keys.md, the restock and the example's market, on several servers. Each interface is what
 // `test/node/integration/docs/spending.ts` has a block export.
 
 interface Bank {
@@ -14,6 +14,11 @@ interface Bank {
 interface Drop {
 	readonly playerData: DataDriver<{ coins: number; hasOrdered: boolean; crown: number }>;
 	readonly buyCrown: (player: Player) => string;
+}
+
+interface Shop {
+	readonly playerData: DataDriver<{ coins: number; eggs: number }>;
+	readonly buyEgg: (player: Player) => string;
 }
 
 interface Item {
@@ -86,6 +91,45 @@ export = () => {
 					const all = new Array<number>(100, 0).map((_, index) => index + 1);
 					expect(serials.sort((a, b) => a < b).join()).to.equal(all.join());
 					expect(crowd.answers.has("refused")).to.equal(true);
+				});
+			});
+
+			describe("restock", () => {
+				const module = `${folder}/restock`;
+				const soldIn = (crowd: Crowd<Shop>, coins: number): number => {
+					const players = crowd.finish<{ coins: number; eggs: number }>();
+					for (const data of players) expect(data.coins + 50 * data.eggs).to.equal(coins);
+					return sumOf(players, ({ eggs }) => eggs);
+				};
+				const awaitRestock = ({ cloud, clients }: Crowd<Shop>): void => {
+					cloud.wait(301 - ((clients[1].server.globals.os as typeof os).time() % 300));
+				};
+
+				it("all servers together sell 20 eggs in each batch", () => {
+					const crowd = new Crowd<Shop>(module, 6, () => ({ coins: 1000 }));
+					for (const _ of $range(1, 2)) {
+						awaitRestock(crowd);
+						const answers = new Array<string>();
+						for (const click of $range(0, 20))
+							answers.push(crowd.ask((click % 6) + 1, ({ buyEgg }, player) => buyEgg(player)));
+						expect(answers.join("")).to.equal(`${"committed".rep(20)}refused`);
+					}
+					expect(soldIn(crowd, 1000)).to.equal(40);
+				});
+
+				it("a payment that a crash interrupts is settled during a later batch", () => {
+					for (const crashAt of [1, 2, 3, 4]) {
+						const crowd = new Crowd<Shop>(module, 2, () => ({ coins: 100 }));
+						const { server, player } = crowd.clients[0];
+						const { buyEgg } = server.require<Shop>(module);
+						server.crashAtWrite(crashAt, "after");
+						server.server.spawn(() => buyEgg(player));
+						crowd.cloud.wait(10);
+						if (server.isRunning()) server.crash();
+						awaitRestock(crowd);
+						crowd.gather();
+						expect(soldIn(crowd, 100) <= 1).to.equal(true);
+					}
 				});
 			});
 

@@ -70,6 +70,50 @@ return function()
 		end)
 	end)
 
+	it("a helper inside ctx.edit cancels the transaction by returning its cancelled edit", function()
+		play(function(server)
+			local ann = server.driverOf("Players"):load(1):unwrap()
+			local function pay(profile)
+				return profile:edit(function(data)
+					if data.coins < 30 then
+						return false
+					end
+					data.coins -= 30
+					return true
+				end)
+			end
+			for _, outcome in { "committed", false } do
+				local paid = server.Baton.transaction({ ann }, function(ctx)
+					ctx:edit(ann, function()
+						return pay(ann)
+					end)
+					return true
+				end)
+				expect(paid:unwrap()).to.equal(outcome)
+			end
+			expect(ann.data.coins).to.equal(20)
+		end)
+	end)
+
+	it("a leaving victim can be edited in onReleasing, but not traded with", function()
+		play(function(server)
+			local players = server.driverOf("Players")
+			local thief, victim, traded = players:load(1):unwrap(), players:load(2):unwrap(), nil
+			victim:onReleasing(function()
+				thief:edit(function(data)
+					data.coins += 10
+					victim:increment("coins", -10)
+				end)
+				traded = server.Baton.trade(thief, victim, function(first, second)
+					return { second, first }
+				end)
+			end)
+			victim:release():unwrap()
+			expect(traded.error.type).to.equal("released")
+			expect(`{thief.data.coins} {players:peek(2):unwrap().coins}`).to.equal("60 40")
+		end)
+	end)
+
 	it("a lockless increment counts an amount of a player's draft", function()
 		play(function(server)
 			local guilds = server.driverOf("Guilds")

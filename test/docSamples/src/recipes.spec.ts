@@ -1,11 +1,11 @@
 import type { DataDriver, Profile } from "@rbxts/baton";
 import { Client, Cloud, GameServer } from "@rbxts/baton-kit";
 import { NO_AMOUNTS } from "./crowd";
-import { LANGUAGES, sampleOf } from "./languages";
+import { LANGUAGES, libraryOf, sampleOf } from "./languages";
 
 interface Data {
 	coins: number;
-	tokens: number;
+	outbox: Map<string, number>;
 	credit: number;
 	level: number;
 }
@@ -13,7 +13,8 @@ interface Data {
 interface Recipe {
 	readonly playerData: DataDriver<Data>;
 	readonly guilds: DataDriver<{ bank: number }>;
-	readonly sendGift: (player: Player, friendId: unknown) => string;
+	readonly chooseFriend: (player: Player, friendId: unknown) => boolean;
+	readonly rebirth: (account: defined) => boolean;
 	readonly openSlot: (player: Player, slot: unknown) => string;
 	readonly slots: Map<Player, Profile<Data>>;
 }
@@ -35,26 +36,67 @@ export = () => {
 				return { cloud, first, second, ann, recipeOn, dataOf };
 			};
 
-			it("a gifted product arrives once, or the buyer keeps the token, wherever a server crashes", () => {
-				const outcomes = new Set<string>();
-				for (const crashAt of $range(1, 6)) {
-					const { cloud, first, second, ann, recipeOn, dataOf } = start("giftedProduct");
-					const { sendGift } = recipeOn(first);
-					expect(first.run(() => sendGift(ann.player, 2))).to.equal("no token");
-					for (const _ of $range(1, 2)) expect(ann.buy(7654321, "P1")).to.equal("PurchaseGranted");
-					for (const id of [...NO_AMOUNTS, 1e300])
-						expect(first.run(() => sendGift(ann.player, id))).to.equal("invalid");
-					first.crashAtWrite(crashAt);
-					for (const _ of $range(1, 2)) first.server.spawn(() => sendGift(ann.player, 2));
-					cloud.wait(10);
-					if (first.isRunning()) first.crash();
-					ann.join(second);
-					cloud.wait(40);
-					const bob = second.join(2);
-					cloud.wait(60);
-					outcomes.add(`${dataOf(ann).tokens} ${dataOf(bob).coins}`);
+			it("a Robux gift arrives once, wherever a server crashes", () => {
+				const crashes = new Set<string>();
+				const purchaseId = "f".rep(32);
+				for (const when of ["before", "after"] as const) {
+					for (const crashAt of $range(1, 5)) {
+						const { cloud, first, second, ann, recipeOn, dataOf } = start("robuxGift");
+						const bob = second.join(2);
+						expect(first.run(() => recipeOn(first).chooseFriend(ann.player, 2))).to.equal(true);
+						let decision = "unanswered";
+						first.crashAtWrite(crashAt, when);
+						first.server.spawn(() => (decision = ann.buy(7654321, purchaseId)));
+						cloud.wait(10);
+						if (first.isRunning()) first.crash();
+						cloud.wait(5);
+						crashes.add(`${decision} ${dataOf(bob).coins}`);
+						ann.join(second);
+						if (decision !== "PurchaseGranted")
+							expect(ann.buy(7654321, purchaseId)).to.equal("PurchaseGranted");
+						cloud.wait(60);
+						expect(`${dataOf(ann).outbox.size()} ${dataOf(ann).coins} ${dataOf(bob).coins}`).to.equal(
+							"0 0 100",
+						);
+					}
 				}
-				expect([...outcomes].sort().join()).to.equal("0 100, 1 0");
+				expect([...crashes].sort().join()).to.equal("PurchaseGranted 0, PurchaseGranted 100, unanswered 0");
+			});
+
+			it("each Robux gift reaches an absent friend once, or the buyer if they chose nobody", () => {
+				const { cloud, first, second, ann, recipeOn, dataOf } = start("robuxGift");
+				const choose = (id: unknown) => first.run(() => recipeOn(first).chooseFriend(ann.player, id));
+				for (const id of [...NO_AMOUNTS, 1e300]) expect(choose(id)).to.equal(false);
+				expect(ann.buy(7654321, "P0")).to.equal("PurchaseGranted");
+				expect(choose(2)).to.equal(true);
+				for (const id of ["P1", "P2", "P1", "P3"]) first.server.spawn(() => ann.buy(7654321, id));
+				cloud.wait(60);
+				// She leaves during the last send, so her next join repeats it.
+				expect(ann.buy(7654321, "P4")).to.equal("PurchaseGranted");
+				ann.hop(second);
+				cloud.wait(30);
+				const bob = second.join(2);
+				cloud.wait(10);
+				expect(`${dataOf(ann).outbox.size()} ${dataOf(ann).coins} ${dataOf(bob).coins}`).to.equal("0 100 400");
+			});
+
+			it("a rebirth counts once, and keeps a field of a newer version", () => {
+				const cloud = new Cloud();
+				const server = cloud.startServer({ scripts: false });
+				const { rebirth } = sampleOf<Recipe>(server, language, "rebirth");
+				const Baton = libraryOf(server, language);
+				const defaults = { coins: 0, upgrades: new Array<string>(), rebirths: 0 };
+				cloud.store("PlayerData").set("Player_1", { coins: 2500, upgrades: ["speed"], gems: 500 });
+				server.run(() => {
+					const importLegacy = (old: unknown) => old as typeof defaults;
+					const account = new Baton.DataDriver({ name: "PlayerData", defaults, importLegacy })
+						.load(1)
+						.unwrap();
+					expect(`${rebirth(account)} ${rebirth(account)}`).to.equal("true false");
+					const { coins, upgrades, rebirths } = account.data;
+					expect(`${coins} ${upgrades.size()} ${rebirths}`).to.equal("0 0 1");
+					expect((account.data as { gems?: number }).gems).to.equal(500);
+				});
 			});
 
 			it("a guild gets its product once, wherever a server crashes", () => {

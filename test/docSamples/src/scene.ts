@@ -11,6 +11,12 @@ export interface Data {
 	readonly crown?: number;
 }
 
+export interface Listing {
+	readonly seller: number;
+	readonly price: number;
+	readonly item?: string;
+}
+
 /** The names that a block of the documentation uses without making them, at the server's start. */
 export interface ServerNames {
 	readonly Baton: Library;
@@ -28,7 +34,7 @@ export interface ClickNames {
 	readonly buyer: Profile<Data>;
 	readonly seller: Profile<Data>;
 	readonly guild: LocklessProfile<{ readonly bank: number }>;
-	readonly listing: LocklessProfile<{ readonly seller: number; readonly price: number; readonly item?: string }>;
+	readonly listing: LocklessProfile<Listing>;
 }
 
 /** An example that runs on a server. */
@@ -44,6 +50,8 @@ export interface Round {
 	readonly ann: Client;
 	readonly bob: Client;
 	readonly names: ClickNames;
+	/** Replaces the data of a listing. */
+	readonly listItem: Message<Listing>;
 }
 
 /** What is stored after a round. */

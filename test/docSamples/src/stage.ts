@@ -1,7 +1,7 @@
-import type { DataDriver } from "@rbxts/baton";
+import type { DataDriver, Message } from "@rbxts/baton";
 import { Client, Cloud, GameServer } from "@rbxts/baton-kit";
 import { type Language, libraryOf } from "./languages";
-import type { ClickNames, Data, Found, Library, Round, Scene, ServerNames, Started } from "./scene";
+import type { ClickNames, Data, Found, Library, Listing, Round, Scene, ServerNames, Started } from "./scene";
 
 const NOTHING: Data = { coins: 0, items: [], pets: [] };
 /** A field that no example knows of, and that no default brings back. */
@@ -33,7 +33,8 @@ export class Stage {
 	private readonly library: Library;
 	private readonly started: Started;
 	private readonly banks: DataDriver<{ bank: number }>;
-	private readonly listings: DataDriver<{ seller: number; price: number; item?: string }>;
+	private readonly listings: DataDriver<Listing>;
+	private readonly listItem: Message<Listing>;
 	private users = 0;
 
 	/** `module` is one of those that `test/node/integration/docs/impatient.long.test.ts` makes. */
@@ -57,6 +58,7 @@ export class Stage {
 		});
 		this.banks = server.run(() => new Baton.DataDriver({ name: "Banks", defaults: { bank: 0 } }));
 		this.listings = server.run(() => new Baton.DataDriver({ name: "Listings", defaults: { seller: 0, price: 0 } }));
+		this.listItem = server.run(() => this.listings.message("list", (_, listing: Listing) => listing));
 	}
 
 	/** Plays every kind of commit with every way to leave. Returns a line for each round that ended wrongly. */
@@ -116,7 +118,7 @@ export class Stage {
 		const players = { player: ann.player, userId: ann.userId, friend: bob.player };
 		const owner = buyer as unknown as ClickNames["owner"];
 		const names = { ...players, profile: buyer, owner, buyer, seller, guild, listing };
-		const round = { server, playerData, ann, bob, names };
+		const round = { server, playerData, ann, bob, names, listItem: this.listItem };
 		scene.prepare?.(round);
 		return round;
 	}

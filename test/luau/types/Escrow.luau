@@ -46,6 +46,9 @@ local serial: number? = crowns:run(profile):unwrap().answer
 local left: number = crowns:left():unwrap()
 local text: string = crowns:left():unwrap() -- refused
 print(serial, left, text)
+local batch: Baton.Stock<Data, any> = crowns:batch(7)
+print(batch:run(profile):unwrap().status, crowns:batch("May"):left():unwrap() + 1)
+crowns:batch({}) -- refused
 
 local store = Baton.ProfileStore.New("Store", template)
 local session = store:StartSessionAsync("1")

@@ -38,3 +38,15 @@ Baton.transaction({ ann }, function(ctx)
 		data.coins = coinsOf(ann.data) + 1
 	end)
 end)
+
+local guilds = Baton.DataDriver.new({ name = "Guilds", defaults = { bank = 0 } })
+local guild = guilds:lockless("Guild_7"):unwrap()
+local deposit = guilds:message("deposit", Baton.editing(function(data: { bank: number }, coins: number)
+	data.bank += coins
+end))
+guild:queue(deposit, 10)
+Baton.transaction({ ann, guild }, function(ctx)
+	ctx:set(guild, { bank = ctx:get(guild).bank + ctx:get(ann).coins })
+	local _bank: string = ctx:get(guild).bank -- refused
+	local _coins: string = ctx:get(ann).coins -- refused
+end)

@@ -25,7 +25,8 @@ const BUGS: Readonly<Record<string, readonly [line: string, broken: string]>> = 
 	guildBank: [" and amount >= 1 and amount % 1 == 0", ""],
 	limitedDrop: ["data.hasOrdered or ", ""],
 	market: ["stall.till += offer.price", ""],
-	giftedProduct: ["ctx:get(profile).tokens < 1", "false"],
+	robuxGift: [", { id = id }", ""],
+	restock: ["data.coins < PRICE", "false"],
 	saveSlots: ["not table.find({ 1, 2, 3 }, slot)", "false"],
 	luauExample: [" and (coins :: number) > 0", ""],
 };

@@ -117,15 +117,36 @@ function games.market(sample)
 	return economy.chaos({ actions = actions, holdings = { PlayerData = holdingsOf, Stalls = holdingsOf }, keepsPets = true })
 end
 
-function games.giftedProduct(sample)
-	economy.remote("Gift", sample.sendGift)
-	local function give(player)
-		player:fire("Gift", player:friend())
+function games.robuxGift(sample)
+	economy.remote("Choose", sample.chooseFriend)
+	local function choose(player)
+		player:fire("Choose", player:friend())
+	end
+	local rules = {}
+	-- A gift that is still in an outbox may or may not have been sent.
+	rules["no coin is made or lost"] = function(calm)
+		local coins, unsure, paid = 0, 0, 100 * #calm.purchases
+		for _, stored in calm:all("PlayerData") do
+			coins += stored.data.coins
+			for _ in stored.data.outbox do
+				unsure += 100
+			end
+		end
+		assert(coins <= paid and coins + unsure >= paid, `{coins} coins and {unsure} in outboxes, of {paid}`)
+	end
+	return { actions = { choose = choose }, products = { 7654321 }, rules = rules }
+end
+
+function games.restock(sample)
+	economy.fundPlayers(sample.playerData)
+	economy.remote("Buy", sample.buyEgg)
+	local function buy(player)
+		player:fire("Buy")
 	end
 	local function holdingsOf(data)
-		return { balances = { data.coins, 100 * data.tokens } }
+		return { balances = { data.coins }, spent = 50 * data.eggs }
 	end
-	return economy.chaos({ actions = { give = give }, products = { 7654321 }, holdings = { PlayerData = holdingsOf } })
+	return economy.chaos({ actions = { buy = buy }, holdings = { PlayerData = holdingsOf } })
 end
 
 function games.saveSlots(sample)

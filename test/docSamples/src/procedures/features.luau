@@ -45,7 +45,7 @@ function Features.defineGift(Baton, driver, version)
 	return driver:message("gift", Baton.editing(receive), version.gift)
 end
 
--- Adds the features to a host. Call it on the host's server, before its driver is attached.
+-- Adds the features to a host. Call it on the host's server.
 -- `version` has what differs in that version of the game:
 --   add(data, coins, receipt)  changes a player's coins, for gifts, the product and deposits
 --   score(data)                returns them

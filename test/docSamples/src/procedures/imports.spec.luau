@@ -90,8 +90,13 @@ local IN_GOLD = {
 	end,
 }
 
+local function oldKey(player)
+	return `Player_{player.UserId}`
+end
+
 -- The conversion stays as it is, and the migration runs after it.
 local RENAMES_GOLD = {
+	key = oldKey,
 	importLegacy = function(value)
 		return { gold = value }
 	end,
@@ -110,6 +115,7 @@ local RENAMES_GOLD = {
 local migrateLater = Live.scenario(function(cloud)
 	storeCoins(cloud, { 100, 100, 5000, 100 })
 	local old = Live.startDriver(cloud, {
+		key = oldKey,
 		defaults = { gold = 0 },
 		importLegacy = function(value)
 			return { gold = value }

@@ -21,12 +21,13 @@ const dropIn = (store: string, load: string, release: string): string => `local 
 const GAMES: Readonly<Record<string, string>> = {
 	"a scope": driverWith('scope = "Season2"'),
 	"a key function": driverWith("key = function(player) return `u/{player.UserId}` end"),
-	shareWith: driverWith('shareWith = "ProfileStore"'),
+	shareWith: driverWith('shareWith = "ProfileStore", key = function(player) return `Player_{player.UserId}` end'),
 	"lockless profiles": driverWith(
 		'scope = "Season2"',
-		`game.Players.PlayerAdded:Connect(function(player)
+		`local see = driver:message("see", function() return { coins = 7, isSeen = true } end)
+		game.Players.PlayerAdded:Connect(function(player)
 			local profile = driver:lockless(player.UserId):unwrap()
-			profile:update(function(data) return { coins = 7, isSeen = true } end)
+			profile:queue(see, nil)
 			profile:save()
 		end)`,
 	),
