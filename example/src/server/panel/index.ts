@@ -19,7 +19,7 @@ const TESTS = new Map<unknown, Test>([
 /** Every test but a hop affects the whole server, so only one of them runs at a time. */
 let isBusy = false;
 
-/** Call it after `attach`. */
+/** Sends the panel its status, and a report of each join. */
 export function startPanel(): void {
 	const onJoin = (player: Player): void => {
 		sendStatus(player);
