@@ -36,7 +36,6 @@ function driverGame.open(scene, hook)
 	local guilds = Baton.DataDriver.new({ name = "Guilds", defaults = defaults })
 	local kernel = Baton.plainKernel(driver.platform)
 	local gift = driver:message("gift", Baton.editing(hooked("a message", stamp)))
-	local stamping = guilds:message("stamp", Baton.editing(hooked("a queued message", stamp)))
 	local bank = Baton.escrow(driver, guilds, "bank", {
 		take = hooked("take", stamp),
 		decide = hooked("decide", stamp),
@@ -89,7 +88,7 @@ function driverGame.open(scene, hook)
 		hook("the code after an escrow")
 	end
 	local function flush()
-		guild:queue(stamping)
+		guild:edit(hooked("a lockless edit", stamp))
 		guild:save()
 		hook("the code after a flush")
 	end
