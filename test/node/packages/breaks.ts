@@ -1,3 +1,4 @@
+import { posix } from "node:path";
 import ts from "typescript";
 import { type Declarations, programOf } from "./declarations.ts";
 
@@ -137,13 +138,20 @@ type Arity<F> = Extract<keyof Arguments<F>, \`\${number}\`>;`;
 
 /** Returns the changes in `today` that break a program written for `released`. */
 export function findBreaks(released: Declarations, today: Declarations, roles: Roles): Array<Break> {
-	const options = { ...today.options, noUnusedLocals: false };
+	const options = { ...today.options, noUnusedLocals: false, verbatimModuleSyntax: false };
 	const files = new Map([...released.files, ...today.files]);
 	const both = programOf([...files.keys()], options, files);
 	const [before, after] = [exportsOf(both, released.entry), exportsOf(both, today.entry)];
 	const kept = new Map<ts.Node, string>(
 		[...before].flatMap(([name, node]) => (after.has(name) ? [[node, name]] : [])),
 	);
+	/** Finds an exported type in today's package, if its file imports nothing and has not changed. */
+	const unchangedTwinOf = (node: ts.TypeAliasDeclaration): { name: string; path: string } | undefined => {
+		const { fileName, text, statements } = node.getSourceFile();
+		const path = posix.join(posix.dirname(today.entry), posix.relative(posix.dirname(released.entry), fileName));
+		const isSame = today.files.get(path) === text && !statements.some(ts.isImportDeclaration);
+		return isSame && hasFlag(node, ts.ModifierFlags.Export) ? { name: node.name.text, path } : undefined;
+	};
 	const relink = (node: ts.Node): string | undefined => {
 		const name = kept.get(node);
 		if (name !== undefined && !ts.isVariableDeclaration(node)) {
@@ -151,6 +159,10 @@ export function findBreaks(released: Declarations, today: Declarations, roles: R
 			const renamed = rewritten(node, (part) => (part === own ? `Was${name}` : strictMember(part)));
 			return `${renamed}\nimport { ${name} } from ${specifierOf(today.entry)};\nexport { ${name} };`;
 		}
+		// TypeScript does not find a generic conditional type assignable to a copy of itself.
+		const twin = ts.isTypeAliasDeclaration(node) ? unchangedTwinOf(node) : undefined;
+		if (twin !== undefined)
+			return `import { ${twin.name} } from ${specifierOf(twin.path)};\nexport { ${twin.name} };`;
 		if (ts.isInterfaceDeclaration(node) && OPAQUE.includes(node.name.text))
 			return `export type ${node.name.text} = any;`;
 		// A class that the package does not export may change.
