@@ -134,8 +134,8 @@ local DRIVER_CASES = {
 			scene.mint(table.clone(data))
 		end)
 	end,
-	["in a lockless edit"] = function(scene)
-		scene.guild:edit(scene.mint)
+	["in a queued message"] = function(scene)
+		scene.guild:queue(scene.driver:message("mint", scene.Baton.editing(scene.mint)))
 	end,
 	["in a trade"] = function(scene)
 		scene.Baton.trade(scene.ann, scene.bob, scene.Baton.editing(scene.mint))
@@ -320,10 +320,11 @@ return function()
 		end
 		for calls = 1, 20 do
 			play(openDriver, function(scene)
+				local toggling = scene.driver:message("toggle", scene.Baton.editing(toggle))
 				scene.callsLeft = calls
 				while true do
 					scene.ann:edit(toggle)
-					scene.guild:edit(toggle)
+					scene.guild:queue(toggling)
 				end
 			end, true, 0)
 		end
@@ -361,7 +362,14 @@ return function()
 			sender.store:MessageAsync(`Player_{ANN}`, { coins = 7 })
 		end)
 		scene.server:run(function()
-			local driver = Baton.DataDriver.new({ name = "Data", defaults = { coins = 100 }, shareWith = "ProfileStore" })
+			local driver = Baton.DataDriver.new({
+				name = "Data",
+				defaults = { coins = 100 },
+				shareWith = "ProfileStore",
+				key = function(player)
+					return `Player_{player.UserId}`
+				end,
+			})
 			driver:message("gift", function(data, gift)
 				if gift.loops then
 					loops += 1

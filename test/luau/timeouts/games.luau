@@ -36,6 +36,7 @@ function driverGame.open(scene, hook)
 	local guilds = Baton.DataDriver.new({ name = "Guilds", defaults = defaults })
 	local kernel = Baton.plainKernel(driver.platform)
 	local gift = driver:message("gift", Baton.editing(hooked("a message", stamp)))
+	local stamping = guilds:message("stamp", Baton.editing(hooked("a queued message", stamp)))
 	local bank = Baton.escrow(driver, guilds, "bank", {
 		take = hooked("take", stamp),
 		decide = hooked("decide", stamp),
@@ -88,7 +89,7 @@ function driverGame.open(scene, hook)
 		hook("the code after an escrow")
 	end
 	local function flush()
-		guild:edit(hooked("a lockless edit", stamp))
+		guild:queue(stamping)
 		guild:save()
 		hook("the code after a flush")
 	end

@@ -126,7 +126,15 @@ export class Bazaar {
 			if (api === "ProfileStore") return createStore(platform).New("Players", wallet());
 			if (api === "ProfileService") return createService(platform).GetProfileStore("Players", wallet());
 			const shareWith = api === "shareWith" ? "ProfileStore" : undefined;
-			const own = new DataDriver<Wallet>({ name: "Players", defaults: wallet(), platform, shareWith, ...driver });
+			const key = shareWith && ((player: Player) => `Player_${player.UserId}`);
+			const own = new DataDriver<Wallet>({
+				name: "Players",
+				defaults: wallet(),
+				platform,
+				shareWith,
+				key,
+				...driver,
+			});
 			own.attach();
 			return own;
 		});

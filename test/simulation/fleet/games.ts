@@ -95,7 +95,13 @@ function appended({ log }: { readonly log: ReadonlyArray<string> }, entry: strin
 
 /** Baton's own API, with `shareWith`. */
 export function driverGame(platform: Platform, shareWith: Library): FleetGame {
-	const driver = new DataDriver<History>({ name: STORE, defaults: { log: [] }, shareWith, platform });
+	const driver = new DataDriver<History>({
+		name: STORE,
+		defaults: { log: [] },
+		key: (player: Player) => `Player_${player.UserId}`,
+		shareWith,
+		platform,
+	});
 	const gift = driver.message<string>("gift", appended);
 	driver.attach();
 	return {

@@ -35,6 +35,8 @@ export class PetShop {
 	public running = 0;
 	private changes = 0;
 	private readonly parcel: Message<Move>;
+	private readonly donation: Message<Move>;
+	private readonly payment: Message<number>;
 	private readonly processReceipt: (receipt: ReceiptInfo) => Enum.ProductPurchaseDecision;
 	private readonly spans = new Map<Act, CommitSpan>();
 
@@ -52,6 +54,14 @@ export class PetShop {
 		this.parcel = this.driver.message<Move>(
 			"parcel",
 			editing((data, move) => apply(data, move)),
+		);
+		this.donation = this.driver.message<Move>(
+			"donation",
+			editing((data, move) => this.applyTo(this.guild, data, move)),
+		);
+		this.payment = this.driver.message<number>(
+			"payment",
+			editing((data, coins) => (data.coins += coins)),
 		);
 		if (knowsJunk) this.driver.message(JUNK, (data) => data);
 		const [seen, joinedAt] = [new Set<Profile<Purse>>(), new Map<string, number>()];
@@ -125,7 +135,8 @@ export class PetShop {
 	/** Pays more than `draft` has, and fails: by a throw, or else by a rejected helper. */
 	private overpay(giver: Profile<Purse>, draft: Purse, getter: Transactable<Purse>): void {
 		draft.coins -= FORTUNE;
-		getter.edit((data) => (data.coins += FORTUNE));
+		if (getter === this.guild) this.guild.queue(this.payment, FORTUNE);
+		else (getter as Profile<Purse>).edit((data) => (data.coins += FORTUNE));
 		this.ledger.count("payment undone");
 		if (!this.ledger.hasRejections) error("too poor");
 		giver.increment("coins", math.huge);
@@ -248,13 +259,22 @@ export class PetShop {
 	private edit(profile: Profile<Purse> | LocklessProfile<Purse>, move: Move): void {
 		this.ledger.edits.made(this.server, profile.key, move.act, profile === this.guild ? LOCKLESS : undefined);
 		this.expectAtOnce(profile.key, () => {
-			const answer = profile.edit((data) => this.applyTo(profile, data, move));
+			const answer =
+				profile === this.guild
+					? this.donate(move)
+					: (profile as Profile<Purse>).edit((data) => this.applyTo(profile, data, move));
 			const { data, key } = profile;
 			if (!answer.success || data === undefined) return answer;
 			if (!data.acts.includes(move.act)) this.ledger.breaks(`an edit of ${key} is not shown`);
 			if (data.coins < 0) this.ledger.breaks(`${key} spends coins that it does not have`);
 			return answer;
 		});
+	}
+
+	private donate(move: Move): Result<unknown> {
+		this.guild.queue(this.donation, move);
+		// `queue` has no result, but is refused exactly when `increment` is.
+		return this.guild.increment("coins", 0);
 	}
 
 	/** Applies a move. For odd acts, it changes the draft through nested calls on the profile, as helpers would. */

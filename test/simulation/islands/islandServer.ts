@@ -12,6 +12,10 @@ export const WINNER = "Island_3";
 /** The seconds within which Baton promises to end a shutdown. */
 const SHUTDOWN_SECONDS = 28;
 
+interface GuildData extends Data {
+	entries: number;
+}
+
 /** What the servers of one game share. */
 export interface Shared {
 	readonly findings: Findings;
@@ -30,10 +34,11 @@ export class IslandServer {
 	/** The number of transactions that are running, or that have ended undecided. */
 	public openCommits = 0;
 	private isShutDown = false;
-	private readonly guild: LocklessProfile<Data>;
+	private readonly guild: LocklessProfile<GuildData>;
 	private readonly islands: DataDriver<Data>;
 	private readonly players: DataDriver<Data>;
 	private readonly gift: Message<{ readonly id: string }>;
+	private readonly entry: Message<string>;
 	private readonly profiles = new Map<string, Profile<Data>>();
 	private readonly present = new Map<string, Player>();
 	private readonly loading = new Set<string>();
@@ -47,12 +52,20 @@ export class IslandServer {
 		const platform: Platform = { ...server.platform, bindToClose: (callback) => this.bindTimed(callback) };
 		const driverOf = (name: string) => new DataDriver<Data>({ name, defaults: template(), platform });
 		// The guilds' driver is the oldest, so that it is the first to close.
-		const guilds = driverOf(STORES.guilds);
+		const guilds = new DataDriver<GuildData>({
+			name: STORES.guilds,
+			defaults: { ...template(), entries: 0 },
+			platform,
+		});
 		this.islands = driverOf(STORES.islands);
 		this.players = driverOf(STORES.players);
 		this.gift = this.players.message(
 			"gift",
 			editing((data, { id }: { readonly id: string }) => enter(data, id)),
+		);
+		this.entry = guilds.message(
+			"entry",
+			editing((data, id: string) => enter(data, id)),
 		);
 		this.guild = guilds.lockless(GUILD).unwrap();
 		if (shared.attaches) this.players.attach();
@@ -114,7 +127,9 @@ export class IslandServer {
 			if (isAccepted) shared.judge.made(server, key, id, SESSION);
 			return isAccepted;
 		}
-		const isAccepted = this.guild.edit((data) => enter(data, id)).success;
+		// `queue` has no result, but is refused exactly when `increment` is.
+		const isAccepted = this.guild.increment("entries", 1).success;
+		this.guild.queue(this.entry, id);
 		if (isAccepted) shared.judge.made(server, key, id, { kind: "lockless", hasTails: false, saveSeconds: 30 });
 		return isAccepted;
 	}

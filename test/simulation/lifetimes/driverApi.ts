@@ -46,6 +46,7 @@ export function driverApi(baton: typeof Baton, platform: Platform, deployment: D
 		migrations: migrationsTo(version),
 		check: (data) => (data as LifeData).version === version,
 		...oldRecords,
+		key: imports === true || library !== undefined ? (player: Player) => `Player_${player.UserId}` : undefined,
 		platform,
 	});
 	const gift = driver.message<string>(

@@ -1,4 +1,5 @@
 import { LocklessProfile } from "../../../src/lockless/locklessProfile";
+import { Message } from "../../../src/message/message";
 import { deposited, Gift, Holdings } from "./holdings";
 import type { Lobby } from "./lobby";
 
@@ -19,7 +20,11 @@ export class LocklessActions {
 	/** The profile of each key, which this server uses until it is closed. */
 	private readonly open = new Map<string, LocklessProfile<Holdings>>();
 
-	public constructor(private readonly lobby: Lobby) {}
+	private readonly deposit: Message<Gift & { readonly id: number }>;
+
+	public constructor(private readonly lobby: Lobby) {
+		this.deposit = lobby.guilds.message("deposit", (data, gift) => deposited(data, gift.id, gift));
+	}
 
 	/** Returns the guild's lockless profile, or undefined if it cannot be opened, as when it has a session here. */
 	public profile(key: string): LocklessProfile<Holdings> | undefined {
@@ -45,7 +50,9 @@ export class LocklessActions {
 		const deposit = { ...gift, key, server: this.lobby.server, session, isQueued: true };
 		const id = oracle.deposit(deposit);
 		taken.add(id);
-		const answer = profile.update((data) => deposited(data, id, gift));
+		// `queue` has no result, but is refused exactly when `increment` is.
+		const answer = profile.increment("coins", 0);
+		profile.queue(this.deposit, { ...gift, id });
 		if (answer.success) {
 			oracle.edits.made(this.lobby.server, key, id, {
 				kind: "lockless",

@@ -93,6 +93,7 @@ export function start({ option }: Setup): Game<Profile> {
 		backend,
 		logStore: option === "logStore" ? "dataStore" : undefined,
 		shareWith: option === "shareWith" ? "ProfileStore" : undefined,
+		key: option === "shareWith" ? (player: Player) => `Player_${player.UserId}` : undefined,
 	});
 	const loaded = new WeakSet<Profile>();
 	let changes = 0;

@@ -129,7 +129,7 @@ export = () => {
 					const guild = other.run(() => other.driver.lockless("Guild")).unwrap();
 					other.run(() => guild.fetch());
 					one.release(held).unwrap();
-					other.run(() => guild.update(({ coins }) => ({ coins: coins + 1 }))).unwrap();
+					other.run(() => guild.increment("coins", 1)).unwrap();
 					other.save(guild).unwrap();
 					same(one.coins("Guild"), 1, "the coins");
 				}));

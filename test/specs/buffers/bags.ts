@@ -1,4 +1,3 @@
-import { LocklessProfile } from "../../../src/lockless/locklessProfile";
 import { Profile } from "../../../src/session/profile";
 import { World } from "../../../kit/cloud/world";
 import { Game, GameOptions } from "../game";
@@ -35,9 +34,9 @@ export class Village extends Game<Bag> {
 	}
 
 	/** Gives a profile another map, and returns the buffer that was handed in. */
-	public build(profile: Profile<Bag> | LocklessProfile<Bag>, text: string): Bag {
+	public build(profile: Profile<Bag>, text: string): Bag {
 		const handed: Bag = { coins: 1, house: houseOf(text) };
-		this.run(() => profile.update(() => handed) as { unwrap(): unknown }).unwrap();
+		this.run(() => profile.update(() => handed)).unwrap();
 		return handed;
 	}
 }

@@ -216,18 +216,18 @@ export = () => {
 		});
 	});
 
-	it("each rerun of a lockless update starts from the stored buffers", () => {
+	it("each rerun of a queued message starts from the stored buffers", () => {
 		simulate({}, (world) => {
 			const [one, two] = [new Village(world), new Village(world)];
 			const count = (village: Village) => {
 				const guild = village.run(() => village.driver.lockless("Guild_1")).unwrap();
 				village.run(() => guild.fetch()).unwrap();
-				const raise = (data: Bag) => {
+				const raise = village.driver.message<undefined>("raise", (data) => {
 					const { map } = data.house;
 					buffer.writeu8(map, 0, buffer.readu8(map, 0) + 1);
 					return data;
-				};
-				for (let times = 0; times < 3; times++) village.run(() => guild.update(raise)).unwrap();
+				});
+				for (let times = 0; times < 3; times++) village.run(() => guild.queue(raise, undefined));
 				return guild;
 			};
 			const [first, second] = [count(one), count(two)];

@@ -1,4 +1,4 @@
-import { editing, trade, transaction } from "../../../src";
+import { editing, LocklessProfile, trade, transaction } from "../../../src";
 import { Transactable } from "../../../src/transaction/context";
 import { ANN, answerOf, BOB, CAT, Pets, playPets } from "./petShop";
 
@@ -10,9 +10,11 @@ export = () => {
 			playPets((shop, other, world) => {
 				const [ann, bob] = [shop.of(ANN), shop.of(BOB)];
 				const builder = kind === "guild" ? shop.guild() : bob;
+				const setPlot = shop.driver.message<string>("plot", (data, plot) => ({ ...data, plot }));
 				const build = (plot: string) =>
 					shop.run(() => {
-						builder.edit((data) => (data.plot = plot));
+						if (builder === bob) bob.edit((data) => (data.plot = plot));
+						else (builder as LocklessProfile<Pets>).queue(setPlot, plot);
 						builder.save().unwrap();
 					});
 				world.wait(70);

@@ -89,7 +89,7 @@ export = () => {
 		playPets(
 			(shop, other, world) => {
 				const guild = other.guild();
-				const save = () => other.run(() => [guild.edit((data) => (data.coins += 1)), guild.save().unwrap()]);
+				const save = () => other.run(() => [guild.increment("coins", 1), guild.save().unwrap()]);
 				world.wait(70);
 				const since = world.now();
 				for (let saves = 0; saves < 15; saves++) save();
@@ -170,7 +170,7 @@ export = () => {
 					).unwrap() || "cancelled",
 			);
 			world.wait(0.8);
-			other.start(() => [theirs.edit((data) => (data.coins += 1)), theirs.save()]);
+			other.start(() => [theirs.increment("coins", 1), theirs.save()]);
 			shop.pay(CAT);
 			expect(`${shop.answer(commit)} ${cat.data.coins}`).to.equal("committed 2");
 		});
@@ -187,7 +187,7 @@ export = () => {
 				const commit = shop.begin("guild");
 				shop.give(BOB, CAT);
 				world.waitUntil(() => shop.record(GUILD)!.Pending !== undefined, 5);
-				other.run(() => guild?.edit((data) => (data.coins += 10)) ?? other.tip.send(GUILD, 1));
+				other.run(() => guild?.increment("coins", 10) ?? other.tip.send(GUILD, 1));
 				other.desert();
 				expect(`${shop.answer(commit)} ${shop.owners()}`).to.equal(`committed ${CAT}`);
 				expect(shop.run(() => shop.driver.peek(GUILD)).unwrap()?.coins).to.equal(closes ? 11 : 1);

@@ -48,9 +48,9 @@ const WORK: Record<string, Work> = {
 		const gift = driver.message<number>("gift", earn);
 		return (index) => gift.send(index, 1);
 	},
-	"lockless edits": (lobby) => (index) => {
+	"lockless updates": (lobby) => (index) => {
 		const guild = lobby.driver.lockless(`Guild_${index}`).unwrap();
-		guild.update(earn);
+		guild.increment("coins", 1);
 		guild.close();
 	},
 	"trades and transactions": (lobby) => {

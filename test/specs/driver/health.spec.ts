@@ -1,6 +1,6 @@
-import { health, receipts, trade } from "../../../src";
+import { health, Profile, receipts, trade } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
-import { Game, play, playWith } from "../game";
+import { Coins, Game, play, playWith } from "../game";
 import { withoutRequestBox } from "../handoff/servers";
 
 const healthOf = ({ server }: Game) => health(server.platform);
@@ -30,7 +30,7 @@ export = () => {
 					lobby.run(() => lobby.driver.lockless("Guild").unwrap()),
 				]) {
 					for (const _ of $range(1, 2)) {
-						lobby.run(() => profile.update(({ coins }) => ({ coins: coins + 1 })).unwrap());
+						lobby.run(() => (profile as Profile<Coins>).increment("coins", 1).unwrap());
 						world.wait(3);
 					}
 					expect(healthOf(lobby).unprotectedSeconds).to.be.near(6, 0.2);

@@ -212,7 +212,7 @@ export = () => {
 		);
 	});
 
-	it("maxBytes rejects a lockless edit when it is made, but not when a flush reruns it on larger data", () => {
+	it("maxBytes rejects a lockless update when it is made, but not when a flush reruns it on larger data", () => {
 		limited((host, world) => {
 			const item = "x".rep(LIMIT * 0.6);
 			const guilds = [host, new Game<Bag>(world, { driver: OPTIONS })].map((each) => ({
@@ -223,7 +223,13 @@ export = () => {
 				each.run(() => {
 					guild.fetch().unwrap();
 					expectRejected(guild.set("sign", LONG));
-					guild.edit((data) => data.items.push(item)).unwrap();
+					guild.queue(
+						each.driver.message<string>(
+							"add",
+							editing((data, added) => data.items.push(added)),
+						),
+						item,
+					);
 				});
 			}
 			for (const { each, guild } of guilds) each.save(guild).unwrap();

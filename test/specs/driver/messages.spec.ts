@@ -144,7 +144,7 @@ const KINDS: Readonly<Record<ErrorType, Provocation>> = {
 			parties.start();
 			world.wait(1);
 			const other = fresh.lockless(MIXED[1]);
-			fresh.server.run(() => other.update((data) => ({ ...data, coins: 1 }))).unwrap();
+			fresh.server.run(() => other.set("coins", 1)).unwrap();
 			fresh.server.run(() => other.save()).unwrap();
 			hear(failureOf(parties.answered()).cause!);
 		}),
@@ -157,7 +157,7 @@ const KINDS: Readonly<Record<ErrorType, Provocation>> = {
 		}),
 	lockless_locked: called(({ driver }) => {
 		const profile = driver.lockless("k").unwrap();
-		profile.update((data) => data).unwrap();
+		profile.increment("coins", 0).unwrap();
 		return profile.save();
 	}, lockedRecord(1)),
 	inbox_full: called(fillInbox, recordOf(1)),

@@ -67,7 +67,7 @@ export = () => {
 					lobby.release(profile).unwrap();
 				}
 				const shared = lobby.run(() => lobby.driver.lockless("Player_9")).unwrap();
-				lobby.run(() => shared.update(() => ({ coins: 5 })));
+				lobby.run(() => shared.set("coins", 5));
 				lobby.run(() => shared.close()).unwrap();
 				lobby.release(lobby.load("no user")).unwrap();
 				same(told.join(), "7: 5, 8: 5, 9: 5", "told");

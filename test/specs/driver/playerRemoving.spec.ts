@@ -199,7 +199,7 @@ export = () => {
 			const { profile } = lobby.join();
 			lobby.server.task.delay(0.5, () => {
 				profile.increment("coins", -5);
-				guild.update(({ coins }) => ({ coins: coins + 5 }));
+				guild.increment("coins", 5);
 			});
 			lobby.server.shutdown({ order: "closeOnly" });
 			same(`${lobby.coins()} ${guilds.coins("Guild")} ${world.threadErrors.size()}`, "-5 5 0", "the gift");

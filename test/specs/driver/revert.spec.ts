@@ -32,6 +32,7 @@ const SHELF = "Shelf";
 class Zoo extends Game<Data> {
 	public readonly shelves: DataDriver<Data>;
 	public readonly gift;
+	public readonly shelve;
 	public readonly put;
 	public readonly get;
 
@@ -46,6 +47,10 @@ class Zoo extends Game<Data> {
 		this.gift = driver.message(
 			"gift",
 			editing((data, pet: Pet) => data.pets.push(pet)),
+		);
+		this.shelve = this.shelves.message(
+			"shelve",
+			editing((shelf, pet: Pet) => shelf.pets.push(pet)),
 		);
 		this.put = escrow(driver, this.shelves, "put", {
 			take: (data) => data.pets.pop(),
@@ -123,7 +128,7 @@ export = () => {
 							const shelf = each.shelves.lockless(SHELF).unwrap();
 							const pet = hatch(each);
 							each.see(shelf.fetch().unwrap());
-							shelf.edit((data) => data.pets.push(pet));
+							shelf.queue(each.shelve, pet);
 							shelf.close().unwrap();
 							for (const user of USERS) each.see(each.driver.peek(user).unwrap());
 						});

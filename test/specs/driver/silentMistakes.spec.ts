@@ -178,15 +178,15 @@ export = () => {
 		defers("a default field cannot be removed by a product", REMOVED, ({ buy }) =>
 			buy((data) => withoutPets({ ...data, coins: data.coins + 1 }), false),
 		);
-		rejects(
-			"a default field cannot be removed by a lockless edit that waits for its flush",
-			["removes data.coins"],
-			({ bank }) => {
-				const key = bank.lockless("G").unwrap();
-				const edited = key.edit((data) => (data.coins = undefined!));
-				return edited.success ? key.save() : edited;
-			},
-		);
+		rejects("a default field cannot be removed by a queued message", ["removes data.coins"], ({ bank }, nth) => {
+			const key = bank.lockless("G").unwrap();
+			const remove = bank.message<undefined>(
+				`remove${nth}`,
+				editing((data) => (data.coins = undefined!)),
+			);
+			key.queue(remove, undefined);
+			return key.save();
+		});
 		for (const isFetched of [true, false]) {
 			rejects(
 				`a default field cannot be removed by a lockless set, ${isFetched ? "after" : "before"} a fetch`,

@@ -63,7 +63,7 @@ export = () => {
 			inStudio({}, (lobby, world) => {
 				const { profile } = lobby.attach().join(-1);
 				const guild = lobby.driver.lockless("Guild", [-1, 7]).unwrap();
-				lobby.run(() => guild.update(() => ({ coins: 1 }))).unwrap();
+				lobby.run(() => guild.set("coins", 1)).unwrap();
 				lobby.save(guild).unwrap();
 				lobby
 					.run(() => lobby.driver.transaction([profile, guild], () => [{ coins: 2 }, { coins: 3 }]))

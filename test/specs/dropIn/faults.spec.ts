@@ -193,6 +193,7 @@ export = () => {
 						defaults: template(),
 						platform: server.platform,
 						shareWith: "ProfileStore",
+						key: (player: Player) => `Player_${player.UserId}`,
 					});
 					driver.attach();
 					const loaded = driver.load("a", { waitForLock: true, handoffSeconds: 15 }).unwrap();

@@ -543,7 +543,8 @@ export = () => {
 				const server = world.startServer();
 				server.run(() => {
 					const options = { name: "Players", defaults: template(), platform: server.platform };
-					const driver = new DataDriver({ ...options, shareWith: "ProfileStore", lockWaitSeconds: 70 });
+					const key = (player: Player) => `Player_${player.UserId}`;
+					const driver = new DataDriver({ ...options, shareWith: "ProfileStore", key, lockWaitSeconds: 70 });
 					driver.attach();
 					same(driver.load("a", { waitForLock: true }).success, false, "loaded");
 				});

@@ -1,3 +1,4 @@
+import { editing } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { openUnownedDraft } from "../../../src/editing/unownedDraft";
 import { expectText, same, thrownBy } from "../assertions";
@@ -9,7 +10,8 @@ const OTHERS: Ways = {
 	update: ({ ann }, change) => ann.update(change as Callback),
 	product: (scene, change) => scene.buy(change),
 	take: (scene, change) => scene.sell(change),
-	"a lockless edit": (scene, change) => scene.guild().edit(change),
+	"a queued message": (scene, change) =>
+		scene.guild().queue(scene.lobby.driver.message<undefined>("fail", editing(change as () => void)), undefined),
 	fill: ({ lobby }, change) => lobby.newDriver({ name: "Filled", defaults, fill: change }).load("a"),
 	TradeAsync: ({ lobby }, change) => {
 		const store = create(lobby.server.platform).New("Tables", {});

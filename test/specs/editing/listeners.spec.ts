@@ -1,8 +1,8 @@
-import { stock } from "../../../src";
+import { editing, Profile, stock } from "../../../src";
 import { must, same } from "../assertions";
 import { Data, flagged, forEachWay, pay, Ways, withScene } from "./scene";
 
-let stocks = 0;
+let names = 0;
 
 /** Calls that run a function without yielding. */
 const WRAPPERS: Ways = {
@@ -14,10 +14,13 @@ const WRAPPERS: Ways = {
 /** Calls that run a function without yielding, and then undo its edits. */
 const FAILING: Ways = {
 	"an edit that throws": ({ bob }, change) => pcall(() => bob.edit((data) => [change(data), error("no luck")])),
-	"a lockless edit": ({ lobby }, change) => pcall(() => lobby.driver.lockless("Guild").unwrap().edit(change)),
+	"a queued message": ({ lobby: { driver } }, change) => {
+		const message = driver.message<undefined>(`M${++names}`, editing(change as () => void));
+		driver.lockless("Guild").unwrap().queue(message, undefined);
+	},
 	"a take that declines": ({ bob, lobby }, change) => {
 		const take = (data: Data) => [change(data), false][1];
-		return stock(lobby.driver, `S${++stocks}`, { count: 1, take: take as Callback, give: () => {} }).run(
+		return stock(lobby.driver, `S${++names}`, { count: 1, take: take as Callback, give: () => {} }).run(
 			bob,
 			undefined,
 		);
@@ -33,11 +36,11 @@ export = () => {
 				first.onChanged.connect(({ coins }) => {
 					heard.push(`first ${coins}`);
 					if (coins < 500) return;
-					first.edit((data) => (data.coins -= 500));
+					(first as Profile<Data>).increment("coins", -500);
 					heard.push("returned");
 				});
 				second.onChanged.connect(({ coins }) => heard.push(`second ${coins}`));
-				first.edit((data) => (data.coins = 520));
+				(first as Profile<Data>).set("coins", 520);
 				same(heard.join(), "first 520, second 520, first 20, second 20, returned", "the events");
 			});
 		});

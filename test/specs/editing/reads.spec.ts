@@ -93,7 +93,10 @@ export = () => {
 
 		it("shows the draft of a lockless key, in every handle", () => {
 			const ways: Ways = {
-				edit: (scene, change) => scene.guild().edit(change).unwrap(),
+				queue: (scene, change) =>
+					scene
+						.guild()
+						.queue(scene.lobby.driver.message<undefined>("add", editing(change as () => void)), undefined),
 				"driver.transaction": (scene, change) =>
 					scene.lobby.driver
 						.transaction(

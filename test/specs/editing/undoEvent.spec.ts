@@ -1,6 +1,6 @@
 import type * as Baton from "../../../src";
 import { Cloud } from "../../../kit/api";
-import { editing, trade, transaction } from "../../../src";
+import { editing, Profile, trade, transaction } from "../../../src";
 import { expectText, same } from "../assertions";
 import { COMMITS, Data, defaults, DELIVERIES, EDITS, forEachWay, pay, Scene, withScene } from "./scene";
 
@@ -25,7 +25,7 @@ export = () => {
 			pcall(run, () => [pay(ann, bob, 10), guild.increment("coins", 10), error("no luck")]);
 			same(rewards > 0, true, "the undo event");
 			for (const each of [bob, guild]) {
-				each.edit((data) => data.coins++).unwrap();
+				(each as Profile<Data>).increment("coins", 1).unwrap();
 				each.save().unwrap();
 				same((lobby.record(each.key)!.Data as Data).xp, 0, "the stored reward");
 			}

@@ -220,7 +220,7 @@ export = () => {
 				same(lobby.run(() => lobby.driver.peek(7)).unwrap()?.coins, 30, "what peek shows");
 				same(lobby.record(), undefined, "the record after a look");
 				const shared = lobby.run(() => lobby.driver.lockless("Player_7")).unwrap();
-				lobby.run(() => shared.update((data) => ({ coins: data.coins + 1 })));
+				lobby.run(() => shared.increment("coins", 1));
 				lobby.run(() => shared.save());
 				same(lobby.coins(), 31, "what the lockless profile has stored");
 			});

@@ -98,7 +98,7 @@ export = () => {
 			world.store(STORE).set(KEY, recordWith(BROKEN));
 			const lobby = server(world);
 			const profile = lobby.run(() => lobby.driver.lockless(KEY)).unwrap();
-			lobby.run(() => profile.update((data) => ({ ...data, name: "Bob" }))).unwrap();
+			lobby.run(() => profile.set("name", "Bob")).unwrap();
 			lobby.save(profile).unwrap();
 			const stored = lobby.record()!.Data as Stats;
 			expect(stored.coins).to.equal(1e308);

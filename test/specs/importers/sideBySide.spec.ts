@@ -138,7 +138,7 @@ export = () => {
 					const lobby = oldGame.moveTo(world);
 					const profile = lobby.run(() => lobby.driver.lockless(KEY)).unwrap();
 					world.wait(oldGame.deadAfterSeconds - 30);
-					lobby.run(() => profile.update((data) => ({ ...data, coins: data.coins + 1 }))).unwrap();
+					lobby.run(() => profile.increment("coins", 1)).unwrap();
 					expect(failureOf(lobby.save(profile)).type).to.equal("profile_locked");
 					world.wait(crashedAt + oldGame.deadAfterSeconds + 65 - world.now());
 					lobby.save(profile).unwrap();

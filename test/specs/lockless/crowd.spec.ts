@@ -11,7 +11,7 @@ export = () => {
 	it("rule 6.10: a flush that always loses three races is stored in the end", () => {
 		inHall((hall, _, world) => {
 			world.faults.add({ service: "DataStore", op: "UpdateAsync", key: KEY, effect: "rerun", times: 3 });
-			hall.give(hall.guild(), "a").unwrap();
+			hall.give(hall.guild(), "a");
 			world.wait(150);
 			same(logOf(world), "a", "the stored edits");
 		});
@@ -29,7 +29,7 @@ export = () => {
 					const guild = driver.lockless("Guild").unwrap();
 					for (let dueAt = world.random.between(0, 10); dueAt < SECONDS;) {
 						server.task.wait(dueAt - world.now());
-						guild.update((data) => ({ ...data, coins: data.coins + 1 })).unwrap();
+						guild.increment("coins", 1).unwrap();
 						deposits += 1;
 						if (!guild.save().success) failures += 1;
 						dueAt = math.max(dueAt + 10, world.now());

@@ -32,7 +32,7 @@ export = () => {
 				const [one, two] = [new Hall(world), new Hall(world)];
 				const [here, there] = [one.open(), two.open()];
 				one.fetch(here).unwrap();
-				two.give(there, "a", 7).unwrap();
+				two.give(there, "a", 7);
 				two.save(there).unwrap();
 				same(one.fetch(here).unwrap().bank, 7, "the bank");
 			});
@@ -41,7 +41,7 @@ export = () => {
 		it("returns the stored data with the queued edits applied, and writes nothing", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Data: { bank: 10, log: [] } });
-				hall.give(guild, "a", 1).unwrap();
+				hall.give(guild, "a", 1);
 				same(hall.fetch(guild).unwrap().bank, 11, "the first fetch");
 				put(world, { Data: { bank: 20, log: [] } });
 				same(hall.fetch(guild).unwrap().bank, 21, "the second fetch");
@@ -52,7 +52,7 @@ export = () => {
 		it("does not apply a queued edit twice if its flush was stored but the response was lost", () => {
 			inHall((hall, guild, world) => {
 				hall.fetch(guild).unwrap();
-				hall.give(guild, "a", 1).unwrap();
+				hall.give(guild, "a", 1);
 				breakFlushes(world, { effect: "loseAnswer", until: world.now() + 5 });
 				hall.start(() => guild.save());
 				world.wait(1);
@@ -75,7 +75,7 @@ export = () => {
 				});
 				const slow = hall.start(() => guild.fetch());
 				world.wait(0.5);
-				hall.give(guild, "a", 1).unwrap();
+				hall.give(guild, "a", 1);
 				hall.save(guild).unwrap();
 				world.waitUntil(() => slow.answer !== undefined);
 				same(guild.data?.bank, 1, "the bank as seen here");
@@ -169,7 +169,7 @@ export = () => {
 				world.wait(100);
 				const hall = new Hall(world);
 				const other = hall.open("another");
-				hall.give(other, "a").unwrap();
+				hall.give(other, "a");
 				// The answer of a write tells what time it is in the store.
 				hall.save(other).unwrap();
 				const since = world.now();
@@ -189,7 +189,7 @@ export = () => {
 				put(world, { Pending: foreignPending(), Lock, Meta });
 				const hall = new Hall(world);
 				const other = hall.open("another");
-				hall.give(other, "a").unwrap();
+				hall.give(other, "a");
 				hall.save(other).unwrap();
 				const since = world.now();
 				same(hall.fetch(hall.open()).unwrap().bank, 0, "the bank");
@@ -200,7 +200,7 @@ export = () => {
 		it("a shutdown aborts another server's undecided transaction after 12 s, and then flushes", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Pending: foreignPending() });
-				hall.give(guild, "a", 1).unwrap();
+				hall.give(guild, "a", 1);
 				hall.server.shutdown();
 				must(world.now() > 12 && world.now() < 15, `the shutdown took ${world.now()} s`);
 				same(world.store("CKMarkers").get("x1"), "aborted", "the marker");
@@ -251,7 +251,7 @@ export = () => {
 				put(world, { Pending: foreignPending() });
 				mark(world, "x1", "maybe");
 				same(failureOf(hall.fetch(guild)).type, "tx_marker_invalid", "fetch");
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				same(failureOf(hall.save(guild)).type, "tx_marker_invalid", "save");
 				same(stored(world)?.Pending?.Id, "x1", "Pending");
 			});
@@ -273,7 +273,7 @@ export = () => {
 				same(failureOf(hall.fetch(guild)).type, "unresolved_transaction", "without a journal");
 				world.store(STORE).set("CKTxn_1", entries("Committed"));
 				same(failureOf(hall.fetch(guild)).type, "unresolved_transaction", "without an entry");
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				same(failureOf(hall.save(guild)).type, "recovery_failed", "save");
 			});
 		});
@@ -321,9 +321,12 @@ export = () => {
 					world.store(STORE).set(key, value);
 					const version = world.store(STORE).info(key)!.version;
 					const guild = hall.open(key);
-					hall.give(guild, "a").unwrap();
+					hall.give(guild, "a");
 					same(failureOf(hall.fetch(guild)).type, kind, `the fetch of ${key}`);
-					if (kind === "outdated") same(failureOf(hall.give(guild, "b")).type, kind, "a later edit");
+					if (kind === "outdated") {
+						const later = hall.run(() => hall.profileOf(guild).increment("bank", 1));
+						same(failureOf(later).type, kind, "a later update");
+					}
 					const since = world.now();
 					same(failureOf(hall.save(guild)).type, kind, `the save of ${key}`);
 					must(world.now() - since < 1, `${key} was tried on although that cannot help`);
@@ -350,7 +353,7 @@ export = () => {
 				});
 				const guild = hall.open();
 				same(hall.fetch(guild).unwrap().bank, 6, "the bank");
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				hall.save(guild).unwrap();
 				same((stored(world)?.Data as GuildData).bank, 7, "the stored bank");
 			});
@@ -366,7 +369,7 @@ export = () => {
 				});
 				const guild = hall.open();
 				same(hall.fetch(guild).unwrap().bank, 6, "the bank");
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				hall.save(guild).unwrap();
 				same(stored(world)?.Meta.Migrations.join(), "bank", "the migrations stored");
 				same((stored(world)?.Data as GuildData).bank, 7, "the stored bank");

@@ -26,10 +26,17 @@ export interface GuildData {
 }
 
 /** The members that a lockless profile has in common with its shared state, `OpenLockless`. */
-type Shared = Pick<LocklessProfile<GuildData>, "fetch" | "update" | "close">;
+type Shared = Pick<LocklessProfile<GuildData>, "fetch" | "close">;
 
 /** A server with a driver for lockless profiles. */
 export class Hall extends Game<GuildData> {
+	private readonly donate = this.driver.message<{ readonly what: string; readonly coins: number }>(
+		"donate",
+		(data, { what, coins }) => donation(what, coins)(data),
+	);
+	/** The profile from which {@link open} took each shared state. */
+	private readonly openers = new Map<Shared, LocklessProfile<GuildData>>();
+
 	public constructor(world: World, options: Partial<DriverOptions<GuildData>> = {}) {
 		super(world, { driver: { name: STORE, defaults: { bank: 0, log: [] }, ...options } });
 	}
@@ -41,11 +48,19 @@ export class Hall extends Game<GuildData> {
 
 	/** Returns the state that all profiles of the key share on this server. */
 	public open(key = KEY): OpenLockless<GuildData> {
-		return this.guild(key).shared;
+		const guild = this.guild(key);
+		this.openers.set(guild.shared, guild);
+		return guild.shared;
 	}
 
-	public give(profile: Shared, what: string, coins = 1): Result<undefined> {
-		return this.run(() => profile.update(donation(what, coins)));
+	/** Returns the profile through which a game would reach `guild`. */
+	public profileOf(guild: Shared): LocklessProfile<GuildData> {
+		return this.openers.get(guild) ?? (guild as LocklessProfile<GuildData>);
+	}
+
+	/** Queues a {@link donation}. */
+	public give(guild: Shared, what: string, coins = 1): void {
+		this.run(() => this.profileOf(guild).queue(this.donate, { what, coins }));
 	}
 
 	public fetch(profile: Shared): Result<GuildData> {

@@ -14,7 +14,7 @@ export = () => {
 				for (let count = 0; count < 500; count++) {
 					const handle = open();
 					dropped.add(handle);
-					handle.update(({ coins }) => ({ coins: coins + 1 }));
+					handle.increment("coins", 1);
 					if (count % 2 === 0) handle.onSaved.connect(() => {}).disconnect();
 				}
 			});
@@ -42,7 +42,7 @@ export = () => {
 				world.store(STORE).set("Guild", recordOf(0, { Meta: { Turn: 1, Migrations: [], Flushed } }));
 				const guild = host.run(() => host.driver.lockless("Guild")).unwrap();
 				for (const coins of [1, 2]) {
-					host.run(() => guild.update(() => ({ coins }))).unwrap();
+					host.run(() => guild.set("coins", coins)).unwrap();
 					host.save(guild).unwrap();
 				}
 				expect(host.warned('50 servers write the lockless profile "Guild"')).to.equal(warnings);

@@ -20,7 +20,7 @@ const STEPS: ReadonlyArray<[name: string, step: (world: World, hall: Hall) => vo
 		"after the next flush",
 		(_, hall) => {
 			const guild = hall.open();
-			hall.give(guild, "b").unwrap();
+			hall.give(guild, "b");
 			hall.save(guild).unwrap();
 		},
 	],
@@ -35,7 +35,7 @@ const STEPS: ReadonlyArray<[name: string, step: (world: World, hall: Hall) => vo
 		(_, hall) => {
 			hall.close(hall.open()).unwrap();
 			const guild = hall.open();
-			hall.give(guild, "b").unwrap();
+			hall.give(guild, "b");
 			hall.save(guild).unwrap();
 		},
 	],
@@ -44,7 +44,7 @@ const STEPS: ReadonlyArray<[name: string, step: (world: World, hall: Hall) => vo
 		(world) => {
 			const other = new Hall(world);
 			const guild = other.open();
-			other.give(guild, "b").unwrap();
+			other.give(guild, "b");
 			other.close(guild).unwrap();
 		},
 	],
@@ -65,7 +65,7 @@ export = () => {
 			for (const effect of ["duplicate", "landLate"] as const) {
 				it(`if a delayed copy of its flush (${effect}) arrives ${name}`, () => {
 					inHall((hall, guild, world) => {
-						hall.give(guild, "a").unwrap();
+						hall.give(guild, "a");
 						breakFlushes(world, { effect, seconds: 60, count: 1 });
 						hall.save(guild).unwrap();
 						step(world, hall);
@@ -80,14 +80,14 @@ export = () => {
 
 		it("if close's last write is repeated after the key was reopened and flushed", () => {
 			inHall((hall, guild, world) => {
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				breakFlushes(world, { effect: "duplicate", seconds: 60, nth: 2, count: 1 });
 				hall.close(guild).unwrap();
 				const anew = hall.open();
-				hall.give(anew, "b").unwrap();
+				hall.give(anew, "b");
 				hall.save(anew).unwrap();
 				world.wait(90);
-				hall.give(anew, "c").unwrap();
+				hall.give(anew, "c");
 				hall.save(anew).unwrap();
 				same(logOf(world), "a b c", "stored");
 			});
@@ -95,7 +95,7 @@ export = () => {
 
 		it("if its flush arrives after its server has crashed", () => {
 			inHall((hall, guild, world) => {
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const sent = breakFlushes(world, { effect: "landLate", seconds: 30, count: 1 });
 				hall.start(() => guild.save());
 				world.waitUntil(() => sent.hits === 1);
@@ -103,7 +103,7 @@ export = () => {
 				world.wait(60);
 				const other = new Hall(world);
 				const there = other.open();
-				other.give(there, "b").unwrap();
+				other.give(there, "b");
 				other.save(there).unwrap();
 				same(logOf(world), "a b", "stored");
 			});
@@ -122,7 +122,7 @@ export = () => {
 						for (let round = 0; round < 8; round++) {
 							const name = `s${n}r${round}`;
 							names.push(name);
-							world.after(round * 11 + n, () => hall.server.spawn(() => guild.update(donation(name))));
+							world.after(round * 11 + n, () => hall.server.spawn(() => hall.give(guild, name)));
 						}
 						// In the midst of it one opening ends and the next begins.
 						world.after(45, () =>
@@ -147,7 +147,7 @@ export = () => {
 				put(world, { Meta: { Turn: 1, Migrations: [], FlushFloor: floor } });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				breakFlushes(world, { effect: "loseAnswer", count: 2 });
 				hall.save(guild).unwrap();
 				same(logOf(world), "a", "stored");
@@ -162,18 +162,18 @@ export = () => {
 			simulate({ maxSeconds: 3 * DAY }, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				breakFlushes(world, { effect: "duplicate", seconds: DAY + 500, count: 1 });
 				hall.save(guild).unwrap();
 				hall.server.crash();
 				world.wait(DAY - 100);
 				const other = new Hall(world);
 				const there = other.open();
-				other.give(there, "b").unwrap();
+				other.give(there, "b");
 				other.save(there).unwrap();
 				same(entries(world), 2, "entries within the day");
 				world.wait(200);
-				other.give(there, "c").unwrap();
+				other.give(there, "c");
 				other.save(there).unwrap();
 				same(entries(world), 1, "entries after the day");
 				world.wait(600);
@@ -183,7 +183,7 @@ export = () => {
 
 		it("close stores the edits, and removes this server's number from the record", () => {
 			inHall((hall, guild, world) => {
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				hall.close(guild).unwrap();
 				same(entries(world), 0, "entries");
 				same(logOf(world), "a", "stored");
@@ -197,7 +197,7 @@ export = () => {
 				const hall = new Hall(world, { flushSeconds: 10 });
 				const guild = hall.open();
 				hall.fetch(guild).unwrap();
-				hall.give(guild, "old").unwrap();
+				hall.give(guild, "old");
 				const outage = world.faults.add({
 					service: "DataStore",
 					op: "UpdateAsync",
@@ -205,7 +205,7 @@ export = () => {
 					effect: "failBefore",
 				});
 				world.wait(1800);
-				hall.give(guild, "young").unwrap();
+				hall.give(guild, "young");
 				world.wait(1700);
 				same(guild.countQueued(), 2, "queued within the hour");
 				const waiting = hall.start(() => guild.save());
@@ -225,7 +225,7 @@ export = () => {
 				// So many tries that the hour passes while save waits.
 				const hall = new Hall(world, { retryAttempts: 400, retryBase: 0, flushSeconds: 10_000 });
 				const guild = hall.open();
-				hall.give(guild, "old").unwrap();
+				hall.give(guild, "old");
 				breakFlushes(world, { effect: "hang", until: 3700 });
 				const waiting = hall.start(() => guild.save());
 				world.waitUntil(() => waiting.answer !== undefined, 5000);
@@ -238,12 +238,12 @@ export = () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world, { flushSeconds: 10 });
 				const guild = hall.open();
-				hall.give(guild, "old").unwrap();
+				hall.give(guild, "old");
 				breakFlushes(world, { effect: "landLate", seconds: 5000, count: 1 });
 				const outage = breakFlushes(world, { effect: "failBefore" });
 				world.wait(4000);
 				outage.remove();
-				hall.give(guild, "new").unwrap();
+				hall.give(guild, "new");
 				hall.save(guild).unwrap();
 				world.wait(2000);
 				same(logOf(world), "new", "stored");

@@ -12,7 +12,7 @@ export = () => {
 				const profile = owner.server.run(() => owner.driver.load(KEY)).unwrap();
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const since = world.now();
 				const locked = errorOf(hall.save(guild));
 				same(locked.type, "lockless_locked", "the error");
@@ -29,7 +29,7 @@ export = () => {
 				put(world, { Lock: { JobId: "elsewhere", Token: "t1", Turn: 1, Seq: 0, Time: 0 } });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				same(errorOf(hall.save(guild)).type, "lockless_locked", "while it is young");
 				world.wait(280);
 				same(logOf(world), "a", "stored");
@@ -56,7 +56,7 @@ export = () => {
 					else owner.server.crash();
 					world.wait(620);
 					const guild = hall.open();
-					hall.give(guild, "a").unwrap();
+					hall.give(guild, "a");
 					const saved = hall.save(guild);
 					if (isAlive) same(errorOf(saved).type, "lockless_locked", "the error");
 					else saved.unwrap();
@@ -73,7 +73,7 @@ export = () => {
 				world.wait(300);
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				hall.save(guild).unwrap();
 				cut.remove();
 				world.wait(100);
@@ -89,7 +89,7 @@ export = () => {
 				put(world, { Lock: foreignTxLock({ Expires: 100 }) });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const saved = hall.start(() => guild.save());
 				world.wait(30);
 				check(saved.answer === undefined, "it did not wait");
@@ -109,7 +109,7 @@ export = () => {
 					put(world, { Lock: foreignTxLock({ Expires: expires }) });
 					const hall = new Hall(world);
 					const guild = hall.open();
-					hall.give(guild, "a").unwrap();
+					hall.give(guild, "a");
 					const saved = hall.start(() => guild.save());
 					world.waitUntil(() => saved.answer !== undefined, 60);
 					near(saved.answeredAt, seconds, 1.6, "the answer");
@@ -125,7 +125,7 @@ export = () => {
 				const guild = hall.open();
 				// A transaction on this server takes the lock and never releases it.
 				hall.server.run(() => guild.lock("gone", USUAL)).unwrap();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const saved = hall.start(() => guild.save());
 				world.waitUntil(() => saved.answer !== undefined, 60);
 				near(saved.answeredAt, 10, 1.6, "the answer");
@@ -137,7 +137,7 @@ export = () => {
 				const hall = new Hall(world);
 				put(world, { Lock: foreignTxLock({ JobId: hall.server.jobId }) });
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const since = world.now();
 				hall.save(guild).unwrap();
 				check(world.now() - since < 1, "it waited");
@@ -151,7 +151,7 @@ export = () => {
 				put(world, { Lock: foreignTxLock({ JobId: hall.server.jobId }) });
 				hall.server.run(() => txTokens(hall.server.platform).add("tx1"));
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const saved = hall.start(() => guild.save());
 				world.wait(5);
 				check(saved.answer === undefined, "it did not wait");
@@ -168,7 +168,7 @@ export = () => {
 				put(world, { Pending: foreignPending() });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const saved = hall.start(() => guild.save());
 				world.wait(20);
 				check(saved.answer === undefined, "it did not wait");
@@ -187,7 +187,7 @@ export = () => {
 				put(world, { Pending: foreignPending() });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const saved = hall.start(() => guild.save());
 				world.waitUntil(() => saved.answer !== undefined, 100);
 				near(saved.answeredAt, 60, 2.5, "the answer");
@@ -217,7 +217,7 @@ export = () => {
 				world.wait(300);
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const fetched = hall.fetch(guild).unwrap();
 				same(fetched.log.join(" "), "sold a", "as fetched");
 				hall.save(guild).unwrap();

@@ -1,14 +1,14 @@
 import { StoredRecord } from "../../../src/record/types";
 import { simulate } from "../../../kit/cloud/simulate";
 import { failureOf, holds, must, same } from "../assertions";
-import { breakFlushes, donation, GuildData, Hall, inHall, KEY, logOf, put, STORE, stored, writesOf } from "./guilds";
+import { breakFlushes, GuildData, Hall, inHall, KEY, logOf, put, STORE, stored, writesOf } from "./guilds";
 
 export = () => {
-	describe("lockless: update queues, save flushes", () => {
+	describe("lockless: updates are queued, and save flushes them", () => {
 		it("an update before the first fetch is only queued; save applies it to what is stored", () => {
 			inHall((hall, guild, world) => {
 				put(world, { Data: { bank: 5, log: ["old"] } });
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				same(guild.data, undefined, "data before the first fetch");
 				same(writesOf(world), 0, "writes before save");
 				hall.save(guild).unwrap();
@@ -25,7 +25,7 @@ export = () => {
 					const guild = hall.open();
 					for (let round = 0; round < 5; round++) {
 						world.after(round * 3 + place, () =>
-							hall.server.spawn(() => guild.update(donation(`s${place}r${round}`))),
+							hall.server.spawn(() => hall.give(guild, `s${place}r${round}`)),
 						);
 					}
 				});
@@ -43,7 +43,7 @@ export = () => {
 				const guild = hall.open();
 				world.wait(60);
 				same(world.trace.count({ op: "UpdateAsync", store: STORE }), 0, "updates while clean");
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				world.wait(11);
 				same(logOf(world), "a", "stored");
 				const since = world.now();
@@ -55,10 +55,10 @@ export = () => {
 		it("save calls made during a flush share one further flush, which stores the newer updates", () => {
 			inHall((hall, guild, world) => {
 				breakFlushes(world, { effect: "delay", seconds: 2 });
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const first = hall.start(() => guild.save());
 				world.wait(0.5);
-				hall.give(guild, "b").unwrap();
+				hall.give(guild, "b");
 				const more = [1, 2, 3].map(() => hall.start(() => guild.save()));
 				world.waitUntil(() => first.answer !== undefined);
 				same(logOf(world), "a", "stored by the first");
@@ -75,7 +75,7 @@ export = () => {
 				breakFlushes(world, { effect: "loseAnswer", nth: 4, count: 1 });
 				breakFlushes(world, { effect: "loseAnswer", nth: 6, count: 2 });
 				for (let n = 1; n <= 9; n++) {
-					hall.give(guild, `u${n}`).unwrap();
+					hall.give(guild, `u${n}`);
 					hall.start(() => guild.save());
 					world.wait(0.3);
 				}
@@ -95,7 +95,7 @@ export = () => {
 					guild.onSaved.connect(() => seen.push("saved"));
 				});
 				hall.fetch(guild).unwrap();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				hall.save(guild).unwrap();
 				hall.fetch(guild).unwrap();
 				put(world, { Data: { bank: 50, log: [] } });
@@ -112,8 +112,8 @@ export = () => {
 				});
 				const guild = hall.open();
 				hall.fetch(guild).unwrap();
-				hall.give(guild, "spend", -8).unwrap();
-				hall.give(guild, "gift", 1).unwrap();
+				hall.give(guild, "spend", -8);
+				hall.give(guild, "gift", 1);
 				put(world, { Data: { bank: 2, log: [] } });
 				same(failureOf(hall.save(guild)).type, "invalid_data", "the answer");
 				same(logOf(world), "gift", "stored");
@@ -131,8 +131,8 @@ export = () => {
 				put(world, { Data: { bank: 2, log: [] } });
 				const hall = new Hall(world, { check: (value) => (value as GuildData).bank >= 0 });
 				const guild = hall.open();
-				hall.give(guild, "spend", -8).unwrap();
-				hall.give(guild, "gift", 1).unwrap();
+				hall.give(guild, "spend", -8);
+				hall.give(guild, "gift", 1);
 				breakFlushes(world, { effect: "loseAnswer", count: 1 });
 				same(failureOf(hall.save(guild)).type, "invalid_data", "the answer");
 				same(logOf(world), "gift", "stored");
@@ -145,12 +145,12 @@ export = () => {
 				world.store(STORE).set(KEY, fresh, { userIds: [1, 2], metadata: { region: "eu" } });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				hall.save(guild).unwrap();
 				same(world.store(STORE).info(KEY)!.userIds.join(), "1, 2", "user ids");
 				same((world.store(STORE).info(KEY)!.metadata as { region: string }).region, "eu", "metadata");
 				hall.run(() => hall.driver.lockless(KEY, [9])).unwrap();
-				hall.give(guild, "b").unwrap();
+				hall.give(guild, "b");
 				hall.save(guild).unwrap();
 				same(world.store(STORE).info(KEY)!.userIds.join(), "9", "user ids that were given");
 			});

@@ -22,7 +22,7 @@ export = () => {
 				put(world, { Data: { bank: 5, log: [] } });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const since = world.now();
 				same(hall.server.run(() => guild.lock("t", USUAL)).unwrap(), "taken", "the answer");
 				same(writesOf(world, since), 1, "writes");
@@ -43,10 +43,10 @@ export = () => {
 				const guild = hall.open();
 				hall.fetch(guild).unwrap();
 				breakFlushes(world, { effect: "delay", seconds: 2 });
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const locking = hall.start(() => guild.lock("t", USUAL));
 				world.wait(1);
-				hall.give(guild, "b").unwrap();
+				hall.give(guild, "b");
 				world.waitUntil(() => locking.answer !== undefined);
 				same(guild.snapshot.log.join(" "), "a", "the snapshot");
 				same(guild.data?.log.join(" "), "a b", "the data");
@@ -58,7 +58,7 @@ export = () => {
 			simulate({}, (world) => {
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				breakFlushes(world, { effect: "loseAnswer", count: 1 });
 				same(hall.server.run(() => guild.lock("t", USUAL)).unwrap(), "taken", "the answer");
 				same(writesOf(world, 0, KEY), 1, "writes");
@@ -118,7 +118,7 @@ export = () => {
 				put(world, { Lock: foreignTxLock({ Expires: 1000 }) });
 				const hall = new Hall(world);
 				const guild = hall.open();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				const saved = hall.start(() => guild.save());
 				world.wait(3);
 				const since = world.now();
@@ -151,7 +151,7 @@ export = () => {
 					hall.server.run(() => guild.reserve()),
 					"it is not reserved",
 				);
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				guild.setPhase("deciding");
 				const [isOk, why] = pcall(() => hall.give(guild, "b"));
 				check(!isOk && tostring(why).find("transaction", 1, true)[0] !== undefined, tostring(why));
@@ -164,7 +164,7 @@ export = () => {
 				const hall = new Hall(world);
 				const guild = hall.open();
 				hall.fetch(guild).unwrap();
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				hall.server.run(() => guild.rebase({ bank: 50, log: ["tx"] }));
 				same(guild.data?.log.join(" "), "tx a", "the data");
 				same(guild.data?.bank, 51, "the bank");
@@ -244,7 +244,7 @@ export = () => {
 				hall.server.run(() => {
 					guild.setUndecided(true);
 				});
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				same(errorOf(hall.save(guild)).type, "undecided", "save");
 				same(
 					hall.server.run(() => guild.reserveError()?.type),
@@ -268,7 +268,7 @@ export = () => {
 				hall.server.run(() => {
 					guild.setUndecided(true);
 				});
-				hall.give(guild, "a").unwrap();
+				hall.give(guild, "a");
 				same(errorOf(hall.close(guild)).type, "undecided", "close");
 				same(stored(world), undefined, "the record");
 				hall.server.run(() => {

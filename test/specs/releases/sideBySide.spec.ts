@@ -60,7 +60,7 @@ export = () => {
 		withBuilds(["released", "today"], (old, fresh) => {
 			for (const host of [old, fresh, old, fresh]) {
 				const bank = host.bank();
-				host.run(() => bank.update((data) => plus(data, 1))).unwrap();
+				host.run(() => bank.increment("coins", 1)).unwrap();
 				host.save(bank).unwrap();
 			}
 			sameData([old.bankCoins(), fresh.bankCoins()], [104, 104]);

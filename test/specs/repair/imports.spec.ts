@@ -68,7 +68,10 @@ export = () => {
 					.send("send", 0)
 					.unwrap();
 				const shared = driver.lockless("flush").unwrap();
-				shared.update((data) => ({ ...data, seen: true })).unwrap();
+				shared.queue(
+					driver.message<boolean>("see", (data, seen) => ({ ...data, seen })),
+					true,
+				);
 				shared.save().unwrap();
 			});
 			for (const key of keys) {

@@ -38,7 +38,7 @@ export = () => {
 				const gift = lobby.driver.message<number>("gift", (data, coins) => ({ ...data, coins }));
 				lobby.run(() => gift.send(USER, 5)).unwrap();
 				const guild = lobby.run(() => lobby.driver.lockless("guild")).unwrap();
-				lobby.run(() => guild.update((data) => ({ ...data, coins: 5 }))).unwrap();
+				lobby.run(() => guild.queue(gift, 5));
 				lobby.save(guild).unwrap();
 				for (const key of [KEY, "guild"])
 					same(textOf(lobby.record(key)!.Data), textOf({ coins: 5, weapons: STICK }), key);
@@ -73,7 +73,7 @@ export = () => {
 					}),
 			lockless: (own, key) => {
 				const guild = own.lockless(key).unwrap();
-				guild.update(disarm).unwrap();
+				guild.queue(own.message<undefined>("disarm", disarm), undefined);
 				return guild.save();
 			},
 			message: (own, key) =>

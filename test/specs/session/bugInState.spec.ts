@@ -36,7 +36,7 @@ export = () => {
 			const guild = shop.guild();
 			const { shared } = guild as unknown as LocklessHandle<Pets>;
 			shop.start(() => {
-				guild.edit((data) => (data.coins += 1));
+				guild.increment("coins", 1);
 				shared.reserve();
 				(shared as unknown as { dispatch(event: object): void }).dispatch({ kind: "reserve" });
 			});

@@ -1,5 +1,5 @@
-import { FieldOf, NumberFieldOf, Profile, trade } from "../../../src";
-import { failureOf, holds, must, same, textOf, thrownBy } from "../assertions";
+import { FieldOf, LocklessProfile, NumberFieldOf, Profile, trade } from "../../../src";
+import { expectText, failureOf, holds, must, same, textOf, thrownBy } from "../assertions";
 import { Game, playWith, SETTLE_SECONDS } from "../game";
 
 interface Data {
@@ -94,16 +94,20 @@ export = () => {
 		});
 	});
 
-	it("a wrong argument throws at the caller, as does a call inside an update", () => {
-		withBoth((profile) => {
+	it("a wrong argument throws at the caller, as does a call inside an update or a queued message", () => {
+		withBoth((profile, { driver }) => {
 			thrownBy(() => profile.increment("coins", "5"), "fields.spec", "needs a number");
 			thrownBy(() => profile.increment("coins"), "fields.spec", "needs a number");
 			thrownBy(() => profile.set(1, 1), "fields.spec", "needs the name of a top-level field");
 			const { set } = profile as unknown as { set: (field: string, value: string) => void };
 			thrownBy(() => set("title", "King"), "fields.spec", "with a colon");
-			const nested = () =>
-				(profile as unknown as Profile<Data>).update(() => profile.set("title", "King") as never);
-			thrownBy(nested, "fields.spec", "profile.set was called inside");
+			const nested = () => profile.set("title", "King") as never;
+			const parts = ["fields.spec", "profile.set was called inside"];
+			const typed = profile as unknown as Profile<Data> | LocklessProfile<Data>;
+			if ("fetch" in typed) {
+				typed.queue(driver.message<undefined>("nested", nested), undefined);
+				expectText(failureOf(typed.save()).message, ...parts);
+			} else thrownBy(() => typed.update(nested), ...parts);
 		});
 	});
 

@@ -247,7 +247,14 @@ export = () => {
 			thrownBy(() => ann.edit(() => ann.update(awarding)), "profile.increment was called inside");
 			thrownBy(() => trade(ann, bob, (a, b) => awarding([a, b] as const)), "profile.increment was called inside");
 			guild.fetch().unwrap();
-			thrownBy(() => guild.edit(() => guild.increment("coins", 1)), "profile.increment was called inside");
+			guild.queue(
+				driver.message<number>(
+					"nest",
+					editing((_, coins) => guild.increment("coins", coins)),
+				),
+				1,
+			);
+			expectText(failureOf(guild.save()).message, "profile.increment was called inside");
 		});
 	});
 

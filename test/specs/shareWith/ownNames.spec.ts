@@ -166,7 +166,7 @@ export = () => {
 				const renamed = { ...clashing(), title: GAP };
 				sameAs(lobby.driver.load("old").unwrap().data, renamed, "the import");
 				const guild = lobby.driver.lockless("guild").unwrap();
-				guild.edit((data) => (data.title = GAP));
+				guild.queue(rename, GAP);
 				guild.save().unwrap();
 				sameAs([guild.fetch().unwrap(), recordIn(world, "guild").Data], [renamed, renamed], "the guild");
 				const profile = lobby.driver.load(7).unwrap();

@@ -54,7 +54,7 @@ export = () => {
 				profile.onChanged.connect((...both) => both.forEach((data) => see("onChanged", data)));
 				guild.onChanged.connect((data) => see("lockless onChanged", data));
 				see("result", profile.update(earn("update")).unwrap());
-				guild.update(earn("lockless update"));
+				guild.queue(lobby.driver.message<undefined>("earn", earn("lockless update")), undefined);
 				receipts(lobby.driver, { [PRODUCT]: earn("receipt") })(receiptOf());
 				for (const id of ["a", "b", "c"]) {
 					lobby.server.spawn(() => {

@@ -46,6 +46,7 @@ export = () => {
 							name: "Players",
 							defaults: { coins: 0 },
 							platform,
+							key: ({ UserId }) => `Player_${UserId}`,
 							...options,
 						});
 						driver.attach();

@@ -193,7 +193,7 @@ export const SHUTDOWN_SCENES: ReadonlyArray<Scene> = [
 			const { guilds, guild } = openGuild(stage);
 			const unread = guilds.run(() => guilds.driver.lockless("Unread")).unwrap();
 			lobby.run(() => guild.fetch()).unwrap();
-			for (const each of [guild, unread]) lobby.run(() => each.edit(addCoin)).unwrap();
+			for (const each of [guild, unread]) lobby.run(() => each.increment("coins", 1)).unwrap();
 			const stored = new Array<defined>();
 			lobby.server.platform.bindToClose(() => {
 				for (const key of ["Guild", "Unread"]) {

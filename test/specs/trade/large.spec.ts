@@ -184,7 +184,7 @@ export = () => {
 				for (let count = 0; count < 40; count++) {
 					const host = new MixedGame(world, "today");
 					const bank = host.bank();
-					host.run(() => bank.update((data) => plus(data, 1))).unwrap();
+					host.run(() => bank.increment("coins", 1)).unwrap();
 					host.save(bank).unwrap();
 				}
 				const clocks = world.store(STORE).keys().size() - 1;

@@ -279,7 +279,7 @@ function failsClosed(world: World, markers: BackendFactory): void {
 	must(problem.type === "aborted", `it answered ${problem.type}`);
 	must(problem.cause?.type === "roblox", `the cause is ${problem.cause?.type}`);
 	shop.server.run(() => player.update(({ coins }) => ({ coins: coins + 1 }))).unwrap();
-	shop.server.run(() => guild.update(({ coins }) => ({ coins: coins + 1 }))).unwrap();
+	shop.server.run(() => guild.increment("coins", 1)).unwrap();
 	shop.close();
 	for (const [store, key] of [
 		["Players", "A"],

@@ -3,7 +3,6 @@ import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { LINES_MAP } from "../../../src/lockless/lockQueue";
 import { must, textOf } from "../assertions";
-import { plus } from "../releases/mixedGame";
 import { Payers } from "./payers";
 
 /** Four servers begin to pay a second apart, and the first one's marker takes 4 s. */
@@ -46,7 +45,7 @@ export = () => {
 			});
 			world.wait(10);
 			const since = world.now();
-			other.run(() => theirs.update((data) => plus(data, 1))).unwrap();
+			other.run(() => theirs.increment("coins", 1)).unwrap();
 			other.save(theirs).unwrap();
 			other.deposit(0);
 			expect(other.answers()).to.equal("committed");

@@ -17,7 +17,7 @@ function useWrongly(house: House, { store, key, isLockless }: Party): Answer {
 		return { coins };
 	}
 	const profile = house.server.run(() => driver.lockless(key)).unwrap();
-	house.server.run(() => profile.update((data) => ({ ...data }))).unwrap();
+	house.server.run(() => profile.increment("coins", 0)).unwrap();
 	const saved = house.server.run(() => profile.save());
 	const answer = saved.success ? { coins: profile.data!.coins } : { refused: saved.error.type };
 	house.server.spawn(() => profile.close());

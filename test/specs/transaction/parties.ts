@@ -118,7 +118,7 @@ export class House {
 	/** Adds `more` coins to a lockless participant, and flushes it. Yields. */
 	public flush(party: Party, more = 0): void {
 		const profile = this.lockless(party);
-		this.server.run(() => profile.update((data) => ({ ...data, coins: data.coins + more }))).unwrap();
+		this.server.run(() => profile.increment("coins", more)).unwrap();
 		this.server.run(() => profile.save()).unwrap();
 	}
 
@@ -159,7 +159,8 @@ export class Parties {
 			const start = purseOf(cast, index, "aborted");
 			const { server } = this.host;
 			const profile = party.isLockless ? this.host.lockless(party) : this.host.load(party).unwrap();
-			server.run(() => profile.update(() => start) as Result<unknown>).unwrap();
+			server.run(() => (profile as Profile<Purse>).set("coins", start.coins)).unwrap();
+			server.run(() => (profile as Profile<Purse>).set("items", start.items)).unwrap();
 			server.run(() => profile.save()).unwrap();
 			return profile;
 		});

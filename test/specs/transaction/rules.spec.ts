@@ -174,9 +174,7 @@ export = () => {
 					let answer: Result<TransactionOutcome> | undefined;
 					parties.host.server.spawn(() => (answer = addOne(parties)));
 					world.wait(1);
-					parties.host.server
-						.run(() => guild.update((data) => ({ ...data, coins: data.coins + 50 })))
-						.unwrap();
+					parties.host.server.run(() => guild.increment("coins", 50)).unwrap();
 					world.waitUntil(() => answer !== undefined, 200);
 					expect(answer!.success).to.equal(!aborts);
 					expect(guild.data?.coins).to.equal(aborts ? 150 : 151);

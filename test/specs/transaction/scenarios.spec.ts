@@ -105,8 +105,10 @@ export = () => {
 					const { store, key } = guild;
 					const [player, bank] = parties.profiles as unknown as [Profile<Purse>, LocklessProfile<Purse>];
 					const { server } = parties.host;
-					const add = (name: string) =>
-						server.run(() => bank.update((data) => ({ ...data, items: [...data.items, name] }))).unwrap();
+					const addItem = parties.host
+						.driver(store)
+						.message<string>("addItem", (data, name) => ({ ...data, items: [...data.items, name] }));
+					const add = (name: string) => server.run(() => bank.queue(addItem, name));
 					const flush = (faulty: boolean) => {
 						if (faulty)
 							parties.fault({ store, key, durableOnly: true, count: 1, effect, seconds: 3, times: 2 });
@@ -339,7 +341,7 @@ export = () => {
 			broken(TWO_LOCKLESS, (_parties, fresh) => {
 				const guild = fresh.lockless(TWO_LOCKLESS[0]);
 				expect(failureOf(fresh.server.run(() => guild.fetch())).type).to.equal("tx_marker_invalid");
-				fresh.server.run(() => guild.update((data) => ({ ...data }))).unwrap();
+				fresh.server.run(() => guild.increment("coins", 0)).unwrap();
 				expect(failureOf(fresh.server.run(() => guild.save())).type).to.equal("tx_marker_invalid");
 			});
 		});

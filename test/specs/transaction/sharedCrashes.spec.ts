@@ -1,5 +1,4 @@
 import { must, same } from "../assertions";
-import { plus } from "../releases/mixedGame";
 import { Payers, withPayers } from "./payers";
 
 /** The lock, four prepares, the marker, four cleanups and the marker's removal. */
@@ -18,7 +17,7 @@ function play(host: Payers, hasIds: boolean): void {
 
 function flush(host: Payers) {
 	const bank = host.bank();
-	host.run(() => bank.update((data) => plus(data, 0))).unwrap();
+	host.run(() => bank.increment("coins", 0)).unwrap();
 	return host.save(bank);
 }
 

@@ -39,7 +39,7 @@ export = () => {
 			const [own] = parties.profiles;
 			parties.host.server.spawn(() => transaction([own], (ctx) => ctx.set(own, { coins: 0, items: [] })));
 			world.wait(1);
-			fresh.server.run(() => waiting.update((data) => ({ ...data, coins: data.coins + 1 }))).unwrap();
+			fresh.server.run(() => waiting.increment("coins", 1)).unwrap();
 			fresh.server.run(() => waiting.save()).unwrap();
 			must(parties.record(guild).Lock === undefined, "the lock is there");
 			// The second try takes it, and is slow to prepare.
@@ -55,7 +55,7 @@ export = () => {
 			});
 			world.waitUntil(() => parties.record(guild).Lock?.Tx === true, 60);
 			const retaken = world.now();
-			fresh.server.run(() => waiting.update((data) => ({ ...data, coins: data.coins + 1 }))).unwrap();
+			fresh.server.run(() => waiting.increment("coins", 1)).unwrap();
 			fresh.server.run(() => waiting.save()).unwrap();
 			must(world.now() - retaken > 4, `it was taken after ${world.now() - retaken} s`);
 		});

@@ -237,7 +237,9 @@ export = () => {
 			open(TWO_LOCKED, (parties) => {
 				const { host, profiles } = parties;
 				const big = string.rep("x", 2_200_000);
-				host.server.run(() => profiles[0].update((data) => ({ ...data, items: [big] }))).unwrap();
+				host.server
+					.run(() => (profiles[0] as Profile<Purse>).update((data) => ({ ...data, items: [big] })))
+					.unwrap();
 				const result = host.server.run(() =>
 					transaction(profiles, (ctx) => {
 						ctx.set(profiles[0], { coins: 1, items: [`y${big}`] });
@@ -298,7 +300,7 @@ export = () => {
 			const profile = parties.profiles[1] as LocklessProfile<Purse>;
 			const add = () =>
 				parties.host.server.run(() => {
-					profile.update((data) => ({ ...data, coins: data.coins + 1 })).unwrap();
+					profile.increment("coins", 1).unwrap();
 					return profile.save();
 				});
 			// Takes the stamp away by which a lock under that token would recognize itself as given back.
@@ -385,15 +387,15 @@ export = () => {
 				"inside",
 				({ profiles }) =>
 					transaction(profiles, () => {
-						profiles[0].update((data) => data);
+						(profiles[0] as Profile<Purse>).update((data) => data);
 					}),
 			],
 			[
-				"update of a lockless profile inside the callback",
+				"increment of a lockless profile inside the callback",
 				"inside",
 				({ profiles }) =>
 					transaction(profiles, () => {
-						profiles[1].update((data) => data);
+						(profiles[1] as LocklessProfile<Purse>).increment("coins", 1);
 					}),
 			],
 			[

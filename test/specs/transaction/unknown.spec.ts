@@ -30,9 +30,7 @@ function give({ profiles, host }: Parties, count = profiles.size()): Result<Tran
 }
 
 function earn({ host }: Parties, profile: Profile<Purse> | LocklessProfile<Purse>, coins = 500): void {
-	host.server
-		.run(() => profile.update((data) => ({ ...data, coins: data.coins + coins })) as Result<unknown>)
-		.unwrap();
+	host.server.run(() => (profile as Profile<Purse>).increment("coins", coins)).unwrap();
 }
 
 function locked({ profiles }: Parties): ReadonlyArray<Profile<Purse>> {

@@ -157,7 +157,7 @@ export const COMMITS: ReadonlyArray<Scene> = [
 		read: (world, build) => {
 			const host = new Payers(world, [1, 2], build);
 			const bank = host.bank();
-			host.run(() => bank.update((data) => plus(data, 0))).unwrap();
+			host.run(() => bank.increment("coins", 0)).unwrap();
 			host.save(bank).unwrap();
 			const found = host.balances();
 			// The other player repeats each payment, so that only the bank can know its id.

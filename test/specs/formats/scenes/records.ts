@@ -35,7 +35,7 @@ function tradeOnce(host: MixedGame): string {
 
 function payBank(host: MixedGame): number {
 	const bank = host.bank();
-	host.run(() => bank.update((data) => plus(data, 1))).unwrap();
+	host.run(() => bank.increment("coins", 1)).unwrap();
 	host.save(bank).unwrap();
 	return host.bankCoins();
 }
