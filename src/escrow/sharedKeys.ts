@@ -35,8 +35,8 @@ export class SharedKeys {
 	}
 
 	/**
-	 * Returns the queue for `key`, which is one of `shards` that share a load. Do not keep it across a yield, because an
-	 * idle queue is discarded.
+	 * Returns the queue for `key`, which is one of `shards` that share a load. Do not keep it across a yield, because
+	 * an idle queue is discarded.
 	 */
 	public queueOf(key: string, shards = 1): KeyQueue {
 		const known = this.queues.get(key);

@@ -12,7 +12,9 @@ import { increment } from "./backends";
 const LIMIT = timeoutOf("nobody");
 const OVERTAKE_SECONDS = timeoutOf("player");
 
-/** Two updates of a record that one server makes at once, while `fault` hits the first. When each began at the store. */
+/**
+ * Two updates of a record that one server makes at once, while `fault` hits the first. When each began at the store.
+ */
 function twoAtOnce(fault?: Pick<Fault, "effect" | "seconds">, keys: readonly [string, string] = ["k", "k"]) {
 	const begun = new Array<number>();
 	const world = simulate({ profile: "fast" }, (around) => {

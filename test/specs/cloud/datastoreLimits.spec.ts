@@ -4,7 +4,9 @@ import { simulate, withServer } from "../../../kit/cloud/simulate";
 import { expectText, thrownBy } from "../assertions";
 import { onServer } from "./helpers";
 
-/** Starts `count` writes to as many keys at once; what failed, and how many were answered, is counted as time goes by. */
+/**
+ * Starts `count` writes to as many keys at once; what failed, and how many were answered, is counted as time goes by.
+ */
 function flood(server: Server, count: number, prefix = "k"): { answered: number; failures: Array<string> } {
 	const store: Store = server.platform.dataStores.GetDataStore("Coins");
 	const seen = { answered: 0, failures: new Array<string>() };

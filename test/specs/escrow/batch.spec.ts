@@ -39,7 +39,9 @@ class EggShop extends Game<Basket> {
 	}
 }
 
-/** Interrupts a purchase from batch 1 after `seconds`. Returns the buyer's data on a later server, and the units sold. */
+/**
+ * Interrupts a purchase from batch 1 after `seconds`. Returns the buyer's data on a later server, and the units sold.
+ */
 function interrupted(how: string, seconds: number, build?: Build): Basket & { sold: number } {
 	let result!: Basket & { sold: number };
 	simulate({ profile: "near" }, (world) => {

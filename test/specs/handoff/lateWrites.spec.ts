@@ -4,8 +4,8 @@ import { Game, KEY } from "../game";
 import { Servers, withServers } from "./servers";
 
 /**
- * One life of a key on S1 whose first leave save fails, and which an adoption takes up; S2 and S3 have it afterwards. The
- * moments, in seconds after the leave: 0 the leave save, 1 the rejoin's adoption, 3 the taker save, 5 the release,
+ * One life of a key on S1 whose first leave save fails, and which an adoption takes up; S2 and S3 have it afterwards.
+ * The moments, in seconds after the leave: 0 the leave save, 1 the rejoin's adoption, 3 the taker save, 5 the release,
  * 7 S2's load, 8 S2's save, 9 S2's release, 11 S3's load.
  */
 function life(servers: Servers, adoptions: number): void {

@@ -194,7 +194,8 @@ export = () => {
 					}),
 				),
 			);
-			// Until a beat is seen: a call of the store and one of MemoryStore. Then its life, the silence, and a call of each.
+			// Until a beat is seen: a call of the store and one of MemoryStore. Then its life, the silence, and a call
+			// of each.
 			below(waits[99], 0.75 + 10.1 + 3.5 + 0.3 + 0.75 + 0.5, "crash right after a beat");
 			below(waits[49], 15.1, "crash right after a beat, median");
 		});

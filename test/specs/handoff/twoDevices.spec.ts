@@ -15,8 +15,8 @@ function plays(host: Game): boolean {
 }
 
 /**
- * The user's first server ends by `finish`. 1 s later the user joins a second server with one device, and after `offset` more
- * a third one with another. Returns which devices are in play in the end.
+ * The user's first server ends by `finish`. 1 s later the user joins a second server with one device, and after
+ * `offset` more a third one with another. Returns which devices are in play in the end.
  */
 function devicesInPlay(
 	profile: LatencyProfileName,

@@ -34,7 +34,8 @@ function crashAfterSave(world: World, old: Host): number {
 	return world.now();
 }
 
-// The records are those that the libraries from npm really write on the emulated cloud, with old and new servers side by side.
+// The records are those that the libraries from npm really write on the emulated cloud, with old and new servers side
+// by side.
 export = () => {
 	for (const oldGame of oldGames()) {
 		describe(`importing from ${oldGame.name} while its servers still run`, () => {

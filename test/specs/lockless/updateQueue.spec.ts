@@ -27,7 +27,9 @@ class Bench {
 		this.queue.push((data) => ({ n: data.n + amount }));
 	}
 
-	/** Sends a flush at `seconds` of the store's time; `lands` whether it reaches the store, `answers` whether it is heard. */
+	/**
+	 * Sends a flush at `seconds` of the store's time; `lands` whether it reaches the store, `answers` whether it is heard.
+	 */
 	public flush(seconds: number, { lands = true, answers = true, locks = false } = {}): FlushDecision | undefined {
 		const sent = this.queue.send(seconds * 1000, seconds);
 		const request = flushing({

@@ -8,7 +8,8 @@ const STALE_SECONDS = 240;
 const JOIN_SECONDS = 10;
 
 export = () => {
-	// Recovery for the first one writes the second one's record, which must not make the dead server's lock young again.
+	// Recovery for the first one writes the second one's record, which must not make the dead server's lock young
+	// again.
 	describe("after a server without heartbeats crashes, its traders wait for only one lock expiry", () => {
 		for (const cut of CUTS) {
 			for (const first of SIDES) {

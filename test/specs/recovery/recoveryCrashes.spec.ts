@@ -56,7 +56,8 @@ export = () => {
 				});
 			});
 
-			// Right before a write is, in the store, right after the one ahead: each such state meets every way to go on.
+			// Right before a write is, in the store, right after the one ahead: each such state meets every way to go
+			// on.
 			writes.forEach((write, index) => {
 				for (const follow of [AB, APART]) {
 					it(`if its server crashes right before ${write.title}; then loading ${follow.title}`, () =>

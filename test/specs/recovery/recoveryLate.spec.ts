@@ -38,7 +38,9 @@ function following({ writes }: Cut, index: number): number {
 	return LATER.reduce((sum, [, count]) => sum + count, writes.size() - 1 - index);
 }
 
-/** The recovery's `index`th write lands, again or for the first time, after so many others; both live on, and move on. */
+/**
+ * The recovery's `index`th write lands, again or for the first time, after so many others; both live on, and move on.
+ */
 function check(cut: Cut, index: number, effect: "landLate" | "duplicate", afterWrites: ReadonlyArray<number>): void {
 	withCut(cut, (traders, recoverer, others) => {
 		const { world } = traders;

@@ -83,7 +83,9 @@ function paused(where: Partial<Fault>, moment: Moment, sides: ReadonlyArray<Side
 	});
 }
 
-/** The same, and the other server dies right after it has settled the side, or taken the lock of one without pointer. */
+/**
+ * The same, and the other server dies right after it has settled the side, or taken the lock of one without pointer.
+ */
 function forsaken(where: Partial<Fault>, moment: Moment, side: Side): void {
 	withTraders((traders, fresh, world) => {
 		const { server } = traders.host;

@@ -39,7 +39,8 @@ function joinAtOnce(cut: Cut, beat: number, setting: Setting): ReadonlyMap<Side,
 	return waited;
 }
 
-// Seeds "Transaction recovery" and "Lock handoff": after a crash, whoever takes the lock has recovered within the crash wait.
+// Seeds "Transaction recovery" and "Lock handoff": after a crash, whoever takes the lock has recovered within the crash
+// wait.
 export = () => {
 	for (const cut of CUTS) {
 		for (const [profile, bound] of WAITS) {

@@ -51,7 +51,8 @@ function heardAfter(coins: number, begin: (profile: Profile<Coins>, other: Profi
 	return heard;
 }
 
-// Nothing is called lost that is stored, or may be: rule 1.2 (an unanswered write is unknown) and rule 5.7 (answers are true).
+// Nothing is called lost that is stored, or may be: rule 1.2 (an unanswered write is unknown) and rule 5.7 (answers are
+// true).
 export = () => {
 	for (const [coins, leaves] of [
 		[50, true],

@@ -58,8 +58,8 @@ interface Story {
 }
 
 /**
- * The store fails during a save and during what the game asks for beside it. `fates` are those of the first writes of the
- * record after the outage. `judge` looks when the store has answered everything at once for a minute.
+ * The store fails during a save and during what the game asks for beside it. `fates` are those of the first writes of
+ * the record after the outage. `judge` looks when the store has answered everything at once for a minute.
  */
 function play(story: Story, fates: ReadonlyArray<Fate>, judge: (scene: Scene) => void): void {
 	const attach = story.losesPresence === true;
@@ -146,7 +146,8 @@ export = () => {
 				const answer = scene.released?.answer;
 				must(answer !== undefined, "the release has no answer");
 				must(scene.host.lock() === undefined, "the lock is left");
-				// While it is unknown whether the transaction is committed, a release gives up the lock alone, and says so.
+				// While it is unknown whether the transaction is committed, a release gives up the lock alone, and says
+				// so.
 				if (answer.success) expectStored(scene);
 				else must(answer.error.type === "undecided", `the release answers ${answer.error.type}`);
 			});

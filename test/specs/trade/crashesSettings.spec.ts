@@ -10,7 +10,8 @@ const SETTINGS: ReadonlyArray<readonly [title: string, setting: Setting]> = [
 	["the traders' clock an hour behind, the others' an hour ahead", { skew: -HOUR, seed: 2 }],
 ];
 
-// The crashes of a trade where time goes otherwise (I16): each write and each way to be interrupted, in fewer ways to go on.
+// The crashes of a trade where time goes otherwise (I16): each write and each way to be interrupted, in fewer ways to
+// go on.
 export = () => {
 	const [AB, BA, APART, TWICE] = FOLLOWS;
 	for (const [title, setting] of SETTINGS) {

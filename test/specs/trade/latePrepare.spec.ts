@@ -116,7 +116,9 @@ function landsAfterDeath(late: Side, recovered: Recovered): void {
 	});
 }
 
-/** Two trades are aborted one after the other, each with its prepare of `late` refused; the first refusal lands again. */
+/**
+ * Two trades are aborted one after the other, each with its prepare of `late` refused; the first refusal lands again.
+ */
 function refusedTwice(late: Side): void {
 	const other = sibling(late);
 	withTraders((traders, [first, second], world) => {

@@ -4,8 +4,8 @@ import { CASTS, House, Parties, Party, withParties } from "./parties";
 import { Step, stepsOf } from "./steps";
 
 /**
- * Seconds after which a write lands: between the transaction's next rounds, after its answer, after the cleaning saves and
- * the marker's removal, after the release, after the next load or fetch, after what is written there.
+ * Seconds after which a write lands: between the transaction's next rounds, after its answer, after the cleaning saves
+ * and the marker's removal, after the release, after the next load or fetch, after what is written there.
  */
 const LANDS_AFTER = [0.05, 0.1, 0.2, 0.5, 1.5, 3.5, 6, 30];
 
