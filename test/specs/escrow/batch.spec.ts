@@ -66,9 +66,9 @@ export = () => {
 			const buyers = shops.map((shop, index) => shop.join(index + 1).profile);
 			for (const id of [1, "spring"]) {
 				const statuses = [0, 1, 0, 1].map((index) => shops[index].buy(buyers[index], id));
-				same(statuses.join(), "committed,committed,committed,refused", `the sales of batch ${id}`);
+				same(statuses.join(","), "committed,committed,committed,refused", `the sales of batch ${id}`);
 			}
-			same([...buyers[0].data.eggs, ...buyers[1].data.eggs].sort().join(), "1,1,2,2,3,3", "the serials");
+			same([...buyers[0].data.eggs, ...buyers[1].data.eggs].sort().join(","), "1,1,2,2,3,3", "the serials");
 			same(buyers[0].data.coins + buyers[1].data.coins, 2000 - 6 * PRICE, "the coins");
 			const [shop] = shops;
 			same(
@@ -82,11 +82,11 @@ export = () => {
 		it(`a server that never used the batch settles a purchase after a ${how} at any moment [long]`, () => {
 			const outcomes = new Set<number>();
 			for (const step of $range(0, 11)) {
-				const { coins, eggs, sold } = interrupted(how, step / 10);
+				const { coins, eggs, sold } = interrupted(how, step / 5);
 				same(
 					`${coins + PRICE * eggs.size()} ${eggs.size()}`,
 					`1000 ${sold}`,
-					`the value and eggs after ${step / 10} s`,
+					`the value and eggs after ${step / 5} s`,
 				);
 				outcomes.add(sold);
 			}
@@ -96,8 +96,8 @@ export = () => {
 
 	it("the last release refunds a batch's open request, and creates nothing [long]", () => {
 		for (const step of $range(0, 11)) {
-			const { coins, eggs, sold } = interrupted("leave", step / 10, "released");
-			same(coins + PRICE * eggs.size(), 1000, `the value after ${step / 10} s`);
+			const { coins, eggs, sold } = interrupted("leave", step / 5, "released");
+			same(coins + PRICE * eggs.size(), 1000, `the value after ${step / 5} s`);
 			must(eggs.size() <= sold, "an unsold egg was given");
 		}
 	});

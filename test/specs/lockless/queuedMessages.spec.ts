@@ -85,9 +85,9 @@ export = () => {
 			const other = new Hall(world);
 			for (const name of ["ann", "bob"]) hall.queue(hall.admit, name);
 			other.queue(other.admit, "cat");
-			same(hall.guild.data!.members.join(), "ann,bob", "the members before the flush");
+			same(hall.guild.data!.members.join(","), "ann,bob", "the members before the flush");
 			same(`${other.flush()} ${hall.flush()}`, "saved saved", "the results");
-			same(hall.stored().members.join(), "cat,ann,bob", "the stored members");
+			same(hall.stored().members.join(","), "cat,ann,bob", "the stored members");
 			same(hall.writes({ server: hall.server }), 1, "the writes");
 		}));
 
@@ -96,7 +96,7 @@ export = () => {
 			hall.queue(hall.admit, "ann");
 			hall.run(() => hall.admit.send(GUILD, "bob").unwrap());
 			hall.flush();
-			same([...hall.run(() => hall.guild.fetch().unwrap()).members].sort().join(), "ann,bob", "the members");
+			same([...hall.run(() => hall.guild.fetch().unwrap()).members].sort().join(","), "ann,bob", "the members");
 		}));
 
 	it("the value is copied at the call, and may exceed the 4 KB of a sent message", () =>
@@ -140,9 +140,9 @@ export = () => {
 						other.flush();
 					}
 					hall.queue(admit, "bob");
-					same(hall.guild.data!.members.join(), "ann", "the members before the flush");
+					same(hall.guild.data!.members.join(","), "ann", "the members before the flush");
 					same(hall.flush(), hasRoom ? "saved" : "invalid_data", "the result");
-					same(hall.stored().members.join(), hasRoom ? "bob" : "ann", "the stored members");
+					same(hall.stored().members.join(","), hasRoom ? "bob" : "ann", "the stored members");
 					same(hall.warned("[update_dropped]"), hasRoom ? 0 : 1, "the drops");
 					same(hall.warned("[edit_rejected]"), 0, "the rejections");
 				}));
@@ -153,7 +153,7 @@ export = () => {
 		inHall({ maxBytes: 1000 }, (hall) => {
 			for (const name of ["x".rep(2000), "ann"]) hall.queue(hall.admit, name);
 			expectText(failureOf(hall.save(hall.guild)).message, "maxBytes");
-			same(hall.stored().members.join(), "ann", "the stored members");
+			same(hall.stored().members.join(","), "ann", "the stored members");
 		}));
 
 	it("save fails for a message that was refused because the record is newer than this server", () =>
@@ -188,7 +188,7 @@ export = () => {
 		inHall({ fill }, (hall) => {
 			hall.queue(hall.admit, "ann");
 			hall.flush();
-			same(hall.stored().members.join(), "ANN", "the stored members");
+			same(hall.stored().members.join(","), "ANN", "the stored members");
 		});
 	});
 
@@ -204,7 +204,7 @@ export = () => {
 				hall.run(() => pcall(() => transaction([profile], () => queue("transaction"))));
 			}
 			hall.flush();
-			same(hall.stored().members.join(), "edit true,transaction true", "the stored members");
+			same(hall.stored().members.join(","), "edit true,transaction true", "the stored members");
 		}));
 
 	it("a message that charges a player is dropped whole, even if that player has left by the flush", () =>
