@@ -2,6 +2,7 @@
  * Who is waiting for a request, which determines its timeout:
  *
  * - `tails`: a write to the write-ahead log, which blocks every save on the server.
+ * - `queuedTails`: the same while the request budget is used up, so that it first waits in Roblox's queue.
  * - `player`: a joining player. A retry usually helps more than a longer wait.
  * - `patient`: a load or save in a game that expects to wait for a response, however slow.
  * - `save`: a save. A retry runs alongside the slow request, and either can complete the save.
@@ -10,11 +11,13 @@
  * - `nobody`: a background request, or one that is not retried.
  * - `forever`: a caller that can neither retry nor report a failure.
  */
-export type Waiting = "tails" | "player" | "patient" | "save" | "closing" | "caller" | "nobody" | "forever";
+export type Waiting =
+	"tails" | "queuedTails" | "player" | "patient" | "save" | "closing" | "caller" | "nobody" | "forever";
 
 /** In seconds. `growth` is the factor for each timeout in a row. */
 const TIMEOUTS: Record<Waiting, { readonly least: number; readonly max: number; readonly growth?: number }> = {
 	tails: { least: 2, max: 7 },
+	queuedTails: { least: 30, max: 30 },
 	// Ten times what Roblox commonly takes, and a third of a join's wait.
 	player: { least: 5, max: 30, growth: 2 },
 	patient: { least: 20, max: 30, growth: 2 },

@@ -122,8 +122,9 @@ export interface StoreOfProfiles<T extends object, Metadata = object> {
 	 */
 	StartSessionAsync(key: string, params?: StartSessionParams): Unchecked<StoreProfile<T, Metadata>>;
 	/**
-	 * Sends a table to the key's `MessageHandler`. Returns false if it cannot be stored, or the server closes. Inside
-	 * the function of `TradeAsync` it does not yield, and the message is delivered only if the trade commits.
+	 * Sends a table to the key's `MessageHandler`. Returns false if it cannot be stored, or the server closes. For 5 s
+	 * after a freeze has dropped players' changes, it also returns false, and fires `OnError`. Inside the function of
+	 * `TradeAsync` it does not yield, and the message is delivered only if the trade commits.
 	 */
 	MessageAsync(key: string, message: defined): boolean;
 	/** Reads a profile without locking it. */

@@ -52,6 +52,26 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => replace(rewindIn(load), "isInRedo", () => () => false),
 	},
 	{
+		name: "a rewind drops what leave handlers save",
+		rules: ["T3.8"],
+		breaks: (load) => replace(checkIn(load), "onLeave", () => () => {}),
+	},
+	{
+		name: "a rewind keeps half of a leave handler's transfer",
+		rules: ["T3.8"],
+		breaks: (load) => {
+			(load("src/wal/leaveCycle") as { isSeparable: () => boolean }).isSeparable = () => true;
+		},
+	},
+	{
+		name: "a rewind keeps the dropped seconds of a profile that a leave handler changes",
+		rules: ["T3.8"],
+		breaks: (load) => {
+			const module = load("src/session/leaveChanges") as { withLeaveChanges: Callback };
+			module.withLeaveChanges = (_logged: unknown, _before: unknown, after: unknown) => after;
+		},
+	},
+	{
 		name: "a drop-in takes an overdue lock and leaves the primary log open",
 		rules: ["T4.10"],
 		scriptedOnly: "it needs a log write that is in flight for a minute",

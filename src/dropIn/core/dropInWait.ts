@@ -1,6 +1,7 @@
 import { MissingHeartbeatWatch } from "../../handoff/crashDetector";
 import { Evidence } from "../../handoff/evidence";
 import { internalsOf } from "../../handoff/handoff";
+import { isLogHidden } from "../../handoff/hiddenLog";
 import { StoredLock, StoredRecord } from "../../record/types";
 import { ResolverContext } from "../../recovery/context";
 import { LockWaiter } from "../../session/loads/lockWait";
@@ -99,8 +100,7 @@ export class DropInWait implements LockWaiter {
 		const { JobId, Presence } = lock;
 		if (Presence === undefined)
 			return { kind: "overdue", lock, tails: { gap: "that server keeps no write-ahead log" }, holds: () => true };
-		// Studio has a MemoryStore of its own, so it sees neither the holder's heartbeat nor its log (rule S28).
-		if (this.foreign.store.platform.isStudio) return undefined;
+		if (isLogHidden(this.foreign.store.platform, lock)) return undefined;
 		const { lives, peers, presence } = internalsOf(this.context.observer!);
 		const detector = lives.watchOf(JobId);
 		this.silence = detector.watchSilence();

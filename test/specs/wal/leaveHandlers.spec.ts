@@ -1,0 +1,190 @@
+import { simulate } from "../../../kit/cloud/simulate";
+import { CONFLICT, withLeaveChanges } from "../../../src/session/leaveChanges";
+import { isSeparable, LeaveChange } from "../../../src/wal/leaveCycle";
+import { same, textOf } from "../assertions";
+import { SETTLE_SECONDS } from "../game";
+import { ANN, BOB, CAT, QUOTA_SECONDS } from "./gifts";
+import { Home, HouseServer, LEAVE_HOOKS, LeaveHook } from "./houseServer";
+
+const DAN = 4;
+const USERS = [ANN, BOB, CAT, DAN];
+
+interface Story {
+	/** The game's leave handler, for everyone but Ann. */
+	readonly onLeave: (home: HouseServer, user: number) => void;
+	/** Runs during the freeze. */
+	readonly meanwhile?: (home: HouseServer) => void;
+	/** Runs as the server wakes. Yields. */
+	readonly afterwards?: (home: HouseServer) => void;
+	readonly check?: (data: Home) => boolean;
+	/** Seconds between a kick and `PlayerRemoving`. */
+	readonly kickSeconds?: number;
+}
+
+/**
+ * Four players have a gem each. All earn a coin, Ann gives Bob her gem, the server freezes, and Ann hops. Returns what
+ * a later server loads for each field, with the players in order.
+ */
+function afterRewind(hook: LeaveHook, story: Story): Record<keyof Home, string> {
+	let homes!: ReadonlyArray<Home>;
+	simulate({ profile: "live", maxSeconds: 2000 }, (world) => {
+		const [home, away] = [new HouseServer(world, hook, story.check), new HouseServer(world, hook)];
+		for (const user of USERS) {
+			const { edit } = home.join(user);
+			home.server.run(() => edit((data) => data.gems.push(`${user}`)));
+		}
+		home.onLeave = (user) => user !== ANN && story.onLeave(home, user);
+		for (const player of story.kickSeconds !== undefined ? home.server.platform.players.GetPlayers() : []) {
+			const kickLate = (): void => world.after(story.kickSeconds!, () => home.server.leave(player));
+			(player as unknown as { Kick: Callback }).Kick = kickLate;
+		}
+		world.wait(SETTLE_SECONDS);
+		home.server.run(() => {
+			for (const user of USERS) home.of(user).edit((data) => (data.coins += 1));
+			home.give(ANN, BOB);
+		});
+		home.server.pause();
+		home.leave(ANN);
+		away.join(ANN);
+		story.meanwhile?.(home);
+		home.server.resume();
+		story.afterwards?.(home);
+		world.wait(30);
+		for (const server of [...world.servers]) server.shutdown();
+		world.wait(QUOTA_SECONDS);
+		const last = new HouseServer(world, hook);
+		homes = USERS.map((user) => last.join(user).data());
+	});
+	return {
+		coins: homes.map(({ coins }) => coins).join(","),
+		gems: homes.map(({ gems }) => gems.join("+")).join(","),
+		house: homes.map(({ house }) => house).join(","),
+	};
+}
+
+function pack(home: HouseServer, user: number): void {
+	home.of(user).edit((data) => (data.house = "packed"));
+}
+
+/** Each player has their own gem again. */
+const REWOUND = "1,2,3,4";
+/** Ann's handler is too late, since another server has her lock. */
+const PACKED = ",packed,packed,packed";
+
+export = () => {
+	describe("rule T3.8: the changes of a resumption cycle", () => {
+		const [a, b, c] = [{}, {}, {}];
+		type Changes = Record<string, LeaveChange>;
+		const separable = (whole: Changes, turns: Array<Changes>, hasSent = false): boolean => {
+			const asMap = (changes: Changes) => changes as unknown as Map<string, LeaveChange>;
+			return isSeparable({ whole: asMap(whole), turns: turns.map(asMap), hasSent });
+		};
+
+		it("can be kept if each turn has changed only one profile of its own", () => {
+			same(
+				separable({ ann: [a, c], bob: [a, b], cat: [a, a] }, [
+					{ ann: [a, b] },
+					{ bob: [a, b] },
+					{ ann: [b, c] },
+				]),
+				true,
+				"the result",
+			);
+		});
+
+		it("cannot if a turn has changed two profiles or another's, or has sent a message", () => {
+			const both: Changes = { ann: [a, b], bob: [a, b] };
+			same(separable(both, [both]), false, "two of its own");
+			same(separable(both, [{ ann: [a, b] }]), false, "a player who stays");
+			same(separable(both, [{ ann: [a, b] }, { bob: [b, b] }]), false, "a later leaver");
+			same(separable(both, [{ bob: [a, a] }, { ann: [a, b] }]), false, "an earlier leaver");
+			same(separable({ ann: [a, b] }, [{ ann: [a, b] }], true), false, "a message");
+		});
+	});
+
+	it("rule T3.8: a handler's changes are added to the logged data, unless both have changed one value", () => {
+		const [logged, before] = [
+			{ n: 5, list: [1], sub: { a: 1 } },
+			{ n: 8, list: [1, 2], sub: { a: 2 } },
+		];
+		const merged = (change: object) => withLeaveChanges(logged, before, { ...before, ...change });
+		same(textOf(merged({ n: 18, more: true })), textOf({ ...logged, n: 15, more: true }), "a payout");
+		same(textOf(merged({ sub: { a: 2, b: 1 } })), textOf({ ...logged, sub: { a: 1, b: 1 } }), "a nested field");
+		for (const change of [{ n: 0 }, { list: [] }, { list: [1, 2, 3] }, { sub: {} }])
+			same(merged(change), CONFLICT, textOf(change));
+	});
+
+	for (const hook of LEAVE_HOOKS) {
+		describe(`rule T3.8: a rewind (${hook})`, () => {
+			it("keeps the houses that the leave handler packs, and its payout", () => {
+				const onLeave = (home: HouseServer, user: number): void => {
+					pack(home, user);
+					home.of(user).edit((data) => (data.coins += 10));
+				};
+				const { gems, house, coins } = afterRewind(hook, { onLeave });
+				same(`${gems} ${house} ${coins}`, `${REWOUND} ${PACKED} 0,10,10,10`, "the data");
+			});
+
+			const KEEPING: Record<string, Partial<Story>> = {
+				"players quit during the freeze": {
+					meanwhile: (home) => [BOB, CAT].forEach((user) => home.leave(user)),
+				},
+				"the server shuts down as it wakes": { afterwards: ({ server }) => server.shutdown() },
+				"a kick takes a second": { kickSeconds: 1 },
+			};
+			for (const [how, story] of pairs(KEEPING)) {
+				// A drop-in's shutdown ends its sessions before `PlayerRemoving`, as the originals do.
+				if (story.afterwards !== undefined && hook.match("^Profile.*PlayerRemoving")[0] !== undefined) continue;
+				it(`keeps the houses if ${how} [long]`, () => {
+					const { gems, house } = afterRewind(hook, { onLeave: pack, ...story });
+					same(`${gems} ${house}`, `${REWOUND} ${PACKED}`, "the data");
+				});
+			}
+
+			const TRANSFERS: Record<string, (home: HouseServer) => void> = {
+				"gives an item to another player": (home) => home.give(CAT, DAN),
+				"takes an item from another player": (home) => home.give(DAN, CAT),
+				"takes the gift that the rewind drops": (home) => [1, 2].forEach(() => home.give(BOB, CAT)),
+				"defers the second half of a transfer": (home) => {
+					const gem = home.of(DAN).data().gems[0];
+					home.of(CAT).edit((data) => data.gems.push(gem));
+					home.server.task.defer(() => home.of(DAN).edit((data) => data.gems.clear()));
+				},
+				"mails an item": (home) => {
+					home.of(CAT).edit((data) => data.gems.clear());
+					home.server.task.spawn(() => home.mail(DAN, "3"));
+				},
+			};
+			for (const [how, transfer] of pairs(TRANSFERS)) {
+				it(`leaves an item where it was if a leave handler ${how} [long]`, () => {
+					const onLeave = (home: HouseServer, user: number): void =>
+						user === CAT ? transfer(home) : pack(home, user);
+					const { gems, house } = afterRewind(hook, { onLeave, meanwhile: (home) => home.leave(CAT) });
+					same(gems, REWOUND, "the gems");
+					same(house.split(",")[BOB - 1], "packed", "the house of a player who leaves later");
+				});
+			}
+
+			it("copies no gift that the leave handler packs into the house [long]", () => {
+				const onLeave = (home: HouseServer, user: number): unknown =>
+					home.of(user).edit((data) => {
+						data.house = data.gems.join("+");
+						data.gems = [];
+					});
+				const { gems, house } = afterRewind(hook, { onLeave });
+				same(`${gems} ${house}`, "1,2,, ,,3,4", "the gems and houses");
+			});
+		});
+	}
+
+	it("rule T3.8: a rewind keeps no handler's change that check rejects with the logged data", () => {
+		const check = ({ house, coins }: Home): boolean => house === "" || coins > 0;
+		const { gems, house } = afterRewind("driver, onReleasing", { onLeave: pack, check });
+		same(`${gems} ${house}`, `${REWOUND} ,,,`, "the data");
+	});
+
+	it("rule T3.8: a rewind keeps a house that onReleasing packs, although the game does not kick", () => {
+		const { gems, house } = afterRewind("driver, onReleasing", { onLeave: pack, kickSeconds: 25 });
+		same(`${gems} ${house}`, `${REWOUND} ${PACKED}`, "the data");
+	});
+};
