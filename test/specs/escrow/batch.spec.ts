@@ -90,7 +90,8 @@ export = () => {
 				);
 				outcomes.add(sold);
 			}
-			same(outcomes.size(), 2, "the kinds of outcome");
+			// A server that keeps running finishes the sale, even though the player has left.
+			same([...outcomes].sort().join(","), how === "leave" ? "1" : "0,1", "the units sold");
 		});
 	}
 

@@ -88,7 +88,7 @@ export = () => {
 			same(hall.guild.data!.members.join(","), "ann,bob", "the members before the flush");
 			same(`${other.flush()} ${hall.flush()}`, "saved saved", "the results");
 			same(hall.stored().members.join(","), "cat,ann,bob", "the stored members");
-			same(hall.writes({ server: hall.server }), 1, "the writes");
+			same(hall.writes({ server: hall.server, key: GUILD }), 1, "the writes");
 		}));
 
 	it("a message can be both queued and sent, and each counts once", () =>
