@@ -68,6 +68,20 @@ export = () => {
 		});
 	}
 
+	it("a player never gets the very profile that load has returned, even if its release fails at first", () =>
+		play((holder, world) => {
+			const loaded = holder.load();
+			holder.earn(loaded, 100).unwrap();
+			holder.fault({ op: "UpdateAsync", effect: "failBefore", until: world.now() + 2 });
+			const { profile } = holder.join();
+			holder.release(loaded);
+			same(
+				`${profile !== loaded} ${profile.active} ${profile.data.coins}`,
+				"true true 100",
+				"the player's profile",
+			);
+		}));
+
 	it("another load takes no key from a load without a listener", () =>
 		play((holder, world) => {
 			const loaded = holder.load();

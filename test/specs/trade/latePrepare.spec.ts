@@ -93,7 +93,16 @@ function lands(late: Side, fault: Pick<Fault, "effect" | "stage" | "durableOnly"
 		server.resume();
 		const answer = traders.answered();
 		must(!answer.success, "an aborted trade is said to be committed");
-		must(!traders.points(late), "the prepare is left");
+		must(
+			!traders.points(late),
+			"the prepare is left" +
+				world.trace
+					.toText()
+					.split("\n")
+					.filter((l) => l.find("MemoryStore")[0] === undefined)
+					.join("\n")
+					.sub(-3800),
+		);
 		finish(traders, fresh, false);
 	});
 }

@@ -1,9 +1,11 @@
 import { simulate } from "../../../kit/cloud/simulate";
+import { create } from "../../../src/dropIn/profileStore";
 import { CONFLICT, withLeaveChanges } from "../../../src/session/leaveChanges";
 import { isSeparable, LeaveChange } from "../../../src/wal/leaveCycle";
 import { same, textOf } from "../assertions";
-import { SETTLE_SECONDS } from "../game";
-import { ANN, BOB, CAT, QUOTA_SECONDS } from "./gifts";
+import { keyOf } from "../commits/petShop";
+import { Game, play, SETTLE_SECONDS } from "../game";
+import { ANN, BOB, CAT, freezeAndHop, playGifts, QUOTA_SECONDS } from "./gifts";
 import { Home, HouseServer, LEAVE_HOOKS, LeaveHook } from "./houseServer";
 
 const DAN = 4;
@@ -110,6 +112,11 @@ export = () => {
 		const merged = (change: object) => withLeaveChanges(logged, before, { ...before, ...change });
 		same(textOf(merged({ n: 18, more: true })), textOf({ ...logged, n: 15, more: true }), "a payout");
 		same(textOf(merged({ sub: { a: 2, b: 1 } })), textOf({ ...logged, sub: { a: 1, b: 1 } }), "a nested field");
+		same(
+			[3, 8, 9].map((after) => withLeaveChanges(8, 0, after) as number).join(","),
+			"8,8,9",
+			"refunds of what was dropped",
+		);
 		for (const change of [{ n: 0 }, { list: [] }, { list: [1, 2, 3] }, { sub: {} }])
 			same(merged(change), CONFLICT, textOf(change));
 	});
@@ -187,4 +194,46 @@ export = () => {
 		const { gems, house } = afterRewind("driver, onReleasing", { onLeave: pack, kickSeconds: 25 });
 		same(`${gems} ${house}`, `${REWOUND} ${PACKED}`, "the data");
 	});
+
+	for (const hasEarned of [false, true]) {
+		it(`rule T3.8: a rewind keeps ${hasEarned ? "neither half" : "both halves"} of a payout between one player's profiles, if the first has ${hasEarned ? "" : "not "}just changed`, () =>
+			play((home, world) => {
+				const [plots, away] = [home.another("Plots").attach(), new Game(world).attach()];
+				const [ann, bob] = [home.join(ANN), home.join(BOB)];
+				const plot = plots.profile(bob.player);
+				plots.set(plot, 1000).unwrap();
+				world.wait(SETTLE_SECONDS);
+				for (const profile of hasEarned ? [ann.profile, bob.profile, plot] : [ann.profile, bob.profile])
+					home.earn(profile, 1);
+				const till = plot.data.coins;
+				plot.onReleasing(() => plot.set("coins", 0));
+				bob.profile.onReleasing(() => bob.profile.increment("coins", till));
+				home.server.pause();
+				home.server.leave(ann.player);
+				away.join(ANN);
+				home.server.resume();
+				world.wait(30);
+				same(
+					`${plots.coins(keyOf(BOB))} ${home.coins(keyOf(BOB))}`,
+					hasEarned ? "1000 0" : "0 1000",
+					"the till and the wallet",
+				);
+			}));
+	}
+
+	it("rule T3.8: the rewind of a drop-in's shared profile kicks none of its users", () =>
+		playGifts("drop-in", (scene) => {
+			const { home, world } = scene;
+			const guild = home.server.run(() =>
+				create(home.server.platform).New("Guilds", { bank: 0 }).StartSessionAsync(`Guild_${CAT}`),
+			);
+			for (const user of [BOB, CAT]) guild.AddUserId(user);
+			world.wait(SETTLE_SECONDS);
+			home.edit(ANN, (data) => (data.coins += 1));
+			guild.Data.bank += 1;
+			freezeAndHop(scene, ANN);
+			world.wait(30);
+			same(guild.IsActive(), false, "the guild's session");
+			same(home.server.kicks.filter(({ userId }) => userId !== ANN).size(), 0, "the kicks");
+		}));
 };
