@@ -12,6 +12,7 @@ import { Load, RuleMutant } from "./mutant";
 import { outages } from "./outages";
 import { presence } from "./presence";
 import { rejoining } from "./rejoining";
+import { freezeHoles } from "./freezeHoles";
 import { freezes } from "./freezes";
 import { largeLogs } from "./largeLogs";
 import { shareWith } from "./shareWith";
@@ -34,6 +35,7 @@ export const ruleMutants: ReadonlyArray<RuleMutant> = [
 	...wal,
 	...largeLogs,
 	...freezes,
+	...freezeHoles,
 	...outages,
 	...underLoad,
 	...builds,
