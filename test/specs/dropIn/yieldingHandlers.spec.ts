@@ -5,7 +5,7 @@ import { Lobby } from "./lobby";
 import { Data } from "./programs";
 
 /** A game's `MessageHandler`. `pay` adds the pet if its player is still there. */
-type Handler = (pay: () => void, wait: (seconds: number) => void, processed: () => void) => void;
+type Handler = (pay: () => void, pause: (seconds: number) => void, processed: () => void) => void;
 
 /** Loads the profile, and gives it `handler`. */
 function visit(lobby: Lobby, handler: Handler): StoreProfile<Data> {
@@ -36,14 +36,14 @@ function petsAfterStay(lobby: Lobby, handler: Handler): number {
 	return profile.Data.pets.size();
 }
 
-const paysFirst: Handler = (pay, wait, processed) => {
+const paysFirst: Handler = (pay, pause, processed) => {
 	pay();
-	wait(0.5);
+	pause(0.5);
 	processed();
 };
 
-const yieldsFirst: Handler = (pay, wait, processed) => {
-	wait(1);
+const yieldsFirst: Handler = (pay, pause, processed) => {
+	pause(1);
 	pay();
 	processed();
 };
@@ -71,7 +71,7 @@ export = () => {
 				play((lobby, send) => {
 					send();
 					const other = new Lobby(lobby.server.world);
-					const slow: Handler = (pay, wait, processed) => paysFirst(pay, () => wait(1.9), processed);
+					const slow: Handler = (pay, pause, processed) => paysFirst(pay, () => pause(1.9), processed);
 					visit(lobby, slow);
 					if (closes) lobby.server.shutdown();
 					same(petsAfterStay(other, slow), 1, "the pets");
@@ -93,7 +93,7 @@ export = () => {
 				profile.Data.coins = 500;
 				lobby.server.run(() => profile.EndSession());
 				lobby.server.world.wait(0.4);
-				table.clear(profile.Data as unknown as Map<string, unknown>);
+				table.clear(profile.Data);
 				lobby.server.world.wait(10);
 				same(lobby.start().Data.coins, 500, "the coins");
 			}));
@@ -102,7 +102,7 @@ export = () => {
 			play((lobby, send) => {
 				send();
 				const { server } = lobby;
-				const profile = visit(lobby, (pay, wait, processed) => paysFirst(pay, () => wait(1000), processed));
+				const profile = visit(lobby, (pay, pause, processed) => paysFirst(pay, () => pause(1000), processed));
 				server.run(() => profile.EndSession());
 				server.world.wait(4);
 				must(lobby.stored().MetaData?.ActiveSession === undefined, "the profile is still locked");
