@@ -75,7 +75,7 @@ export const freezeHoles: ReadonlyArray<RuleMutant> = [
 		breaks: (load) =>
 			replace(
 				classOf<StoreHost<object, object>>(load, "src/dropIn/storeProfile", "StoreHost"),
-				"isHandling",
+				"awaitsConfirmation",
 				() => () => false,
 			),
 	},

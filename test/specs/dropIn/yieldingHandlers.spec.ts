@@ -98,6 +98,22 @@ export = () => {
 				same(lobby.start().Data.coins, 500, "the coins");
 			}));
 
+		for (const seconds of [0, 1.5]) {
+			it(`before paying destroys no gift if another message's handler pays, and confirms after ${seconds} s`, () =>
+				play((lobby, send) => {
+					for (const _ of $range(1, 2)) send();
+					let calls = 0;
+					const mixed: Handler = (pay, pause, processed) => {
+						if (++calls > 1) return yieldsFirst(pay, pause, processed);
+						pay();
+						if (seconds > 0) pause(seconds);
+						processed();
+					};
+					leave(lobby, visit(lobby, mixed));
+					must(petsAfterStay(lobby, yieldsFirst) >= 2, "a gift is destroyed");
+				}));
+		}
+
 		it("for ever delays the release by only 2 s", () =>
 			play((lobby, send) => {
 				send();
