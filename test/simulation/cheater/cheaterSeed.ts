@@ -1,7 +1,10 @@
 import { SeededRandom } from "../../../kit/cloud/random";
 import { drawWorld } from "../common/platforms";
 import { Findings, SideReport } from "../common/sideGame";
-import { Api, APIS, flood, GiftServer } from "./giftServer";
+import { Diary } from "./diary";
+import { Api, APIS, flood, GiftServer, Stall } from "./giftServer";
+import { drawLeaveHandlers, LeaveHandlers } from "./leaveHandlers";
+import { checkGems, checkHouses } from "./verdicts";
 
 /** The sizes of a flood: for a spill log, for a paced one, for parts, and for a record that takes one write a minute. */
 const FLOOD_BYTES = [40_000, 300_000, 600_000, 600_000, 2_200_000];
@@ -15,6 +18,8 @@ const FREEZE_SECONDS = [
 ] as const;
 /** Long enough for every key's write quota to be free again. */
 const QUOTA_SECONDS = 70;
+/** Long enough for a player who has joined to get their mail. */
+const MAIL_SECONDS = 5;
 /** The honest player, who only earns and saves. */
 const BYSTANDER = 9;
 
@@ -25,6 +30,8 @@ class Cheater {
 	private readonly users: ReadonlyArray<number>;
 	/** By user, the most coins that a save or trade has confirmed. */
 	private readonly confirmed = new Map<number, number>();
+	private readonly diary: Diary;
+	private readonly handlers?: LeaveHandlers;
 	private floods = 0;
 
 	public constructor(
@@ -32,9 +39,11 @@ class Cheater {
 		private readonly random: SeededRandom,
 		private readonly api: Api,
 	) {
-		this.hosts = [new GiftServer(findings.world, api), new GiftServer(findings.world, api)];
 		this.accounts = [1, 2, 3, 4].filter((user) => user <= 2 || random.chance(0.6));
 		this.users = random.chance(0.5) ? [...this.accounts, BYSTANDER] : this.accounts;
+		this.diary = new Diary(findings.world);
+		this.handlers = drawLeaveHandlers(random.fork("leave handlers"), this.diary, this.accounts);
+		this.hosts = [this.startServer(), this.startServer()];
 	}
 
 	public play(): void {
@@ -42,6 +51,7 @@ class Cheater {
 		const { world } = this.findings;
 		for (const user of this.users) hosts[0].join(user);
 		for (const user of accounts) hosts[0].edit(user, (data) => data.gems.push(`gem${user}`));
+		this.diary.noteGems(accounts);
 		world.wait(random.between(15, 25));
 		const steps = [
 			() => this.flood(),
@@ -71,25 +81,35 @@ class Cheater {
 		}
 	}
 
-	/** Closes the servers, and checks on a new one that each gem exists once, and that nothing confirmed is undone. */
+	/** Closes the servers, and checks the gems and houses on a new one, and that nothing confirmed is undone. */
 	public audit(): void {
 		const { findings } = this;
 		const { world } = findings;
 		for (const { server } of this.hosts) server.shutdown();
 		world.wait(QUOTA_SECONDS);
-		const last = new GiftServer(world, this.api);
-		const gems = new Array<string>();
+		const last = this.startServer();
+		const seats = this.users.map((user) => last.join(user, 700));
+		if (!this.diary.parcels.isEmpty()) world.wait(MAIL_SECONDS);
+		const stalls = new Map<number, Stall>(this.users.map((user, index) => [user, seats[index].data()]));
 		for (const user of this.users) {
-			const data = last.join(user, 700).data();
-			for (const gem of data.gems) gems.push(gem);
+			const data = stalls.get(user)!;
 			const least = this.confirmed.get(user) ?? 0;
 			if (data.coins < least) findings.broken(`Player_${user}`, `has ${data.coins} of ${least} confirmed coins`);
 		}
-		const [found, expected] = [gems.sort().join(), this.accounts.map((user) => `gem${user}`).join()];
-		if (found !== expected) findings.broken("gems", `the players have ${found}, instead of ${expected}`);
+		checkGems(
+			findings,
+			this.diary,
+			stalls,
+			this.accounts.map((user) => `gem${user}`),
+		);
+		checkHouses(findings, this.diary, stalls);
 		if (world.trace.count({ store: "CKParts", op: "UpdateAsync" }) > 0) findings.count("cheater: a log has parts");
 		if (world.servers.some(({ warnings }) => warnings.some((text) => text.find("server froze")[0] !== undefined)))
 			findings.count("cheater: a session is rewound");
+	}
+
+	private startServer(): GiftServer {
+		return new GiftServer(this.findings.world, this.api, "today", this.handlers);
 	}
 
 	private pick<T extends defined>(list: ReadonlyArray<T>): T {
@@ -111,19 +131,28 @@ class Cheater {
 	private flood(): void {
 		const [user, bytes] = [this.pick(this.accounts), this.pick(FLOOD_BYTES)];
 		const where = this.pick(["text", "text", "names"] as const);
-		if (this.hosts[0].edit(user, flood(bytes, ++this.floods, where))) this.note(`${user} stores ${bytes} bytes`);
+		if (!this.hosts[0].edit(user, flood(bytes, ++this.floods, where))) return;
+		this.note(`${user} stores ${bytes} bytes`);
+		this.diary.noteFlood(this.hosts[0].server, user);
 	}
 
 	private give(): readonly [from: number, to: number] {
 		const [from, to] = this.pair();
-		if (this.hosts[0].give(from, to)) this.note(`${from} gives ${to} a gem`);
+		if (this.hosts[0].give(from, to)) {
+			this.note(`${from} gives ${to} a gem`);
+			this.diary.noteGems([from, to]);
+		}
 		return [from, to];
 	}
 
 	private trade(): void {
 		const [host, pair] = [this.hosts[0], this.pair()];
 		this.note(`${pair[0]} trades with ${pair[1]}`);
-		host.server.spawn(() => host.trade(...pair)?.forEach((coins, index) => this.confirm(pair[index], coins)));
+		const onReturned = this.diary.noteTrade(host.server, pair);
+		host.server.spawn(() => {
+			host.trade(...pair)?.forEach((coins, index) => this.confirm(pair[index], coins));
+			onReturned();
+		});
 	}
 
 	private save(user = this.pick(this.users)): void {
@@ -150,6 +179,7 @@ class Cheater {
 		const seconds = random.between(least, most);
 		const endsAt = world.now() + seconds;
 		hosts[0].freeze(seconds);
+		this.diary.noteFreeze(hosts[0].server, seconds);
 		world.wait(random.between(0, math.min(seconds, 5)));
 		while (world.now() <= endsAt) {
 			if (hopper !== undefined && !hosts[1].has(hopper)) this.move(hopper, 1);
@@ -166,11 +196,14 @@ class Cheater {
 		const { hosts } = this;
 		for (const user of this.users) hosts[0].leave(user);
 		hosts[0].server.shutdown();
-		hosts[0] = new GiftServer(this.findings.world, this.api);
+		hosts[0] = this.startServer();
 	}
 }
 
-/** Plays a cheater who freezes and floods a server, trades, hops, rejoins and empties it, to split a gift. */
+/**
+ * Plays a cheater who freezes and floods a server, trades, hops, rejoins and empties it, to split a gift. Most games
+ * have leave handlers.
+ */
 export function playCheater(seed: number): SideReport {
 	const random = new SeededRandom(seed).fork("cheater");
 	const profile = random.chance(0.7) ? "live" : "fast";

@@ -11,6 +11,10 @@ export interface Stall {
 	coins: number;
 	gems: Array<string>;
 	signs: Record<string, string>;
+	/** The names of the houses that leave handlers have packed. */
+	houses?: Record<string, boolean>;
+	/** A gem that a leave handler has put away until the next visit. */
+	chest?: string;
 }
 
 export type Api = "driver" | "logStore" | "drop-in";
@@ -27,19 +31,39 @@ export interface Seat {
 	readonly save: () => number | undefined;
 }
 
-/** How a {@link GiftServer} uses Baton. Both functions yield. */
+/** Code that a game adds to a {@link GiftServer}. No function yields. */
+export interface Extras {
+	/** Where leave handlers run. `session` is `onReleasing` on a driver, and `OnLastSave` on the drop-in. */
+	readonly hook: "session" | "PlayerRemoving";
+	/** True if players can receive gems by mail. */
+	readonly hasMail: boolean;
+	/** Called when a load begins. The returned function is called when it ends. */
+	readonly onLoad: (host: GiftServer, user: number) => () => void;
+	/** Called when a player's data has loaded. Returns the leave handler of that visit. */
+	readonly onSeat: (host: GiftServer, user: number, seat: Seat) => () => void;
+}
+
+/** How a {@link GiftServer} uses Baton. All functions but `onLeave` yield. */
 interface Library {
 	readonly open: (player: Player) => Seat | undefined;
+	readonly onLeave: (player: Player, seat: Seat, handler: () => void) => void;
+	/** Returns true if the message is stored. */
+	readonly mail: (to: number, gem: string) => boolean;
 	readonly trade: (a: Seat, b: Seat, change: (a: Stall, b: Stall) => boolean) => boolean;
 }
 
 const defaults = (): Stall => ({ coins: 0, gems: [], signs: {} });
 
-function onDriver({ platform }: Server, api: Api, build: Build): Library {
+function onDriver({ platform }: Server, api: Api, build: Build, extras?: Extras): Library {
 	const baton = build === "today" ? today : released();
 	const logStore = api === "logStore" ? "dataStore" : undefined;
 	const driver = new baton.DataDriver<Stall>({ name: STORE, defaults: defaults(), platform, logStore });
+	const receive = (data: Stall, gem: string): number => data.gems.push(gem);
+	const parcel = extras?.hasMail === true ? driver.message("gem", baton.editing(receive)) : undefined;
 	driver.attach();
+	const removing = new Map<Player, () => void>();
+	if (extras?.hook === "PlayerRemoving")
+		platform.players.PlayerRemoving.Connect((player) => removing.get(player)?.());
 	const profileOf = (seat: Seat) => seat.profile as today.Profile<Stall>;
 	return {
 		open: (player) => {
@@ -57,15 +81,22 @@ function onDriver({ platform }: Server, api: Api, build: Build): Library {
 				},
 			};
 		},
+		onLeave: (player, seat, handler) =>
+			extras?.hook === "session" ? profileOf(seat).onReleasing(handler) : removing.set(player, handler),
+		mail: (to, gem) => parcel!.send(to, gem).success,
 		trade: (a, b, change) => baton.trade(profileOf(a), profileOf(b), baton.editing(change)).success,
 	};
 }
 
-function onDropIn({ platform }: Server, build: Build): Library {
+function onDropIn({ platform }: Server, build: Build, extras?: Extras): Library {
 	const { create } = build === "today" ? todaysDropIn : releasedDropIn("profileStore");
 	const store = create(platform).New(STORE, defaults());
-	const sessions = new Map<Player, { EndSession(): void }>();
-	platform.players.PlayerRemoving.Connect((player) => sessions.get(player)?.EndSession());
+	const sessions = new Map<Player, ReturnType<typeof store.StartSessionAsync>>();
+	const removing = new Map<Player, () => void>();
+	platform.players.PlayerRemoving.Connect((player) => {
+		removing.get(player)?.();
+		sessions.get(player)?.EndSession();
+	});
 	return {
 		open: (player) => {
 			const hasLeft = (): boolean => player.Parent === undefined;
@@ -77,6 +108,11 @@ function onDropIn({ platform }: Server, build: Build): Library {
 			if (!isOk || profile === undefined || hasLeft()) return undefined;
 			sessions.set(player, profile);
 			profile.OnSessionEnd.Connect(() => player.Kick("Your session has ended."));
+			if (extras?.hasMail === true)
+				profile.MessageHandler((message, processed) => {
+					profile.Data.gems.push((message as { gem: string }).gem);
+					processed();
+				});
 			return {
 				profile,
 				isActive: () => profile.IsActive(),
@@ -93,6 +129,11 @@ function onDropIn({ platform }: Server, build: Build): Library {
 				},
 			};
 		},
+		onLeave: (player, _, handler) =>
+			extras?.hook === "session"
+				? sessions.get(player)!.OnLastSave.Connect(handler)
+				: removing.set(player, handler),
+		mail: (to, gem) => store.MessageAsync(`Player_${to}`, { gem }),
 		trade: (a, b, change) => {
 			const profiles = [a.profile, b.profile] as Array<never>;
 			return store.TradeAsync(profiles, () => change(a.data(), b.data()))[0];
@@ -107,10 +148,17 @@ export class GiftServer {
 	private readonly players = new Map<number, Player>();
 	private readonly seats = new Map<Player, Seat>();
 
-	public constructor(world: World, api: Api, build: Build = "today") {
+	public constructor(
+		world: World,
+		api: Api,
+		build: Build = "today",
+		private readonly extras?: Extras,
+	) {
 		const server = world.startServer();
 		this.server = server;
-		this.library = server.run(() => (api === "drop-in" ? onDropIn(server, build) : onDriver(server, api, build)));
+		this.library = server.run(() =>
+			api === "drop-in" ? onDropIn(server, build, extras) : onDriver(server, api, build, extras),
+		);
 	}
 
 	/** Connects a user, whose data then loads. Does not yield. */
@@ -119,9 +167,13 @@ export class GiftServer {
 		const player = this.server.join(user);
 		this.players.set(user, player);
 		this.server.spawn(() => {
-			const seat = this.library.open(player);
-			if (seat !== undefined) this.seats.set(player, seat);
-			else this.server.leave(player);
+			const { extras, library } = this;
+			const onLoaded = extras?.onLoad(this, user);
+			const seat = library.open(player);
+			onLoaded?.();
+			if (seat === undefined) return this.server.leave(player);
+			this.seats.set(player, seat);
+			if (extras !== undefined) library.onLeave(player, seat, extras.onSeat(this, user, seat));
 		});
 	}
 
@@ -183,6 +235,11 @@ export class GiftServer {
 		return giver !== undefined && taker !== undefined && this.library.trade(giver, taker, change)
 			? coins
 			: undefined;
+	}
+
+	/** Sends a gem to a user, and returns true if the message is stored. Call this on the server. Yields. */
+	public mail(to: number, gem: string): boolean {
+		return this.library.mail(to, gem);
 	}
 
 	/** Freezes the server for `seconds`. Does not yield. */
