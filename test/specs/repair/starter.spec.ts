@@ -73,7 +73,13 @@ export = () => {
 					}),
 			lockless: (own, key) => {
 				const guild = own.lockless(key).unwrap();
-				guild.queue(own.message<undefined>("disarm", disarm), undefined);
+				const remove = own.message<number>(
+					"disarm",
+					editing((data) => {
+						delete data.weapons.stick;
+					}),
+				);
+				guild.queue(remove, 0);
 				return guild.save();
 			},
 			message: (own, key) =>

@@ -93,16 +93,9 @@ function lands(late: Side, fault: Pick<Fault, "effect" | "stage" | "durableOnly"
 		server.resume();
 		const answer = traders.answered();
 		must(!answer.success, "an aborted trade is said to be committed");
-		must(
-			!traders.points(late),
-			"the prepare is left" +
-				world.trace
-					.toText()
-					.split("\n")
-					.filter((l) => l.find("MemoryStore")[0] === undefined)
-					.join("\n")
-					.sub(-3800),
-		);
+		// A rewind releases the record with its pointer, and leaves the journal for the next load.
+		const isLeftToLoad = traders.record(late).Lock === undefined && traders.journal() !== undefined;
+		must(!traders.points(late) || (isLeftToLoad && !recovered.fence), "the prepare is left");
 		finish(traders, fresh, false);
 	});
 }

@@ -172,6 +172,24 @@ export = () => {
 				});
 			}
 
+			it("copies no item that a kicked player's handler mails to another kicked player [long]", () => {
+				const onLeave = (home: HouseServer, user: number): void => {
+					if (user !== DAN) return;
+					home.of(DAN).edit((data) => data.gems.clear());
+					home.server.task.spawn(() => home.mail(BOB, "4"));
+					// A drop-in's message waits for this server's release of its key.
+					home.world.faults.add({
+						service: "DataStore",
+						op: "UpdateAsync",
+						key: `Player_${BOB}`,
+						count: 1,
+						effect: "delay",
+						seconds: 8,
+					});
+				};
+				same(afterRewind(hook, { onLeave }).gems, REWOUND, "the gems");
+			});
+
 			it("copies no gift that the leave handler packs into the house [long]", () => {
 				const onLeave = (home: HouseServer, user: number): unknown =>
 					home.of(user).edit((data) => {
