@@ -33,7 +33,7 @@ export const HIGHLIGHTS: ReadonlyArray<Highlight> = [
 	},
 	{
 		id: "trade-interrupted-5",
-		event: "A server crashes halfway through saving a trade.",
+		event: "A server crashes after it has committed a trade, but before it has saved both players.",
 		ending: () => "Both players have what they traded for. Nothing is duplicated or lost.",
 	},
 	{

@@ -27,7 +27,7 @@ export function unstorable(value: unknown): string {
 	if (kind === "nil") return "is nil; give a value, or leave the field out";
 	if (kind === "function") return "is a function; store plain data instead, such as a name";
 	if (kind === "thread") return "is a thread, which cannot be stored; leave it out";
-	if (kind === "Instance") return "is an Instance; store plain data instead, such as its name";
+	if (kind === "Instance") return "is an Instance; store plain data instead, such as its name or UserId";
 	if (CONVERTIBLE.has(kind)) return `is a ${kind}; convert it with toStored from Baton`;
 	return `is a ${kind}; store its parts as numbers or strings`;
 }

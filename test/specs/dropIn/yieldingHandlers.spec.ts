@@ -114,6 +114,20 @@ export = () => {
 				}));
 		}
 
+		it("after confirming does not delay the release", () =>
+			play((lobby, send) => {
+				send();
+				const { server } = lobby;
+				const profile = visit(lobby, (pay, pause, processed) => {
+					paysFirst(pay, pause, processed);
+					pause(1000);
+				});
+				server.world.wait(10);
+				server.run(() => profile.EndSession());
+				server.world.wait(1.5);
+				must(lobby.stored().MetaData?.ActiveSession === undefined, "the profile is still locked");
+			}));
+
 		it("for ever delays the release by only 2 s", () =>
 			play((lobby, send) => {
 				send();
