@@ -16,12 +16,12 @@ export class OpenTrades {
 		this.changes = new ConditionVariable(platform);
 	}
 
-	/** Call this when a session enters a commit. Does not yield. */
+	/** Call this when a session enters a commit, or the removal of a trade's journal begins. Does not yield. */
 	public begin(): void {
 		this.running += 1;
 	}
 
-	/** Call this when a commit will send no more writes for a session that called {@link begin}. Does not yield. */
+	/** Call this once for each {@link begin}, when that work will send no more writes. Does not yield. */
 	public end(): void {
 		this.running -= 1;
 		if (this.running === 0) this.changes.tell();

@@ -58,7 +58,7 @@ export = () => {
 					expect(repeated(fresh, "sale-2").success).to.equal(true);
 					expect(noted(traders).join()).to.equal(`${KEPT}, ${KEPT}`);
 					expectText(traders.record("A").Meta.TransactionIds!.join(), "sale-201, sale-1, sale-2");
-					expect(traders.journalKeys().size()).to.equal(0);
+					traders.world.waitUntil(() => traders.journalKeys().isEmpty(), 1);
 				},
 				{ switches: { limits: false } },
 			);
