@@ -71,12 +71,13 @@ export function recordServerDesk(platform: Platform, names: DeskNames, url: stri
 	const cloud = place !== undefined ? cloudOf(platform, place, pace) : undefined;
 	const http = new RateLimitedHttp(platform, pace, names.perMinute ?? math.huge, () => "all");
 	const secretHeader = { name: "Authorization", secret: RECORD_SERVER_TOKEN, prefix: "Bearer " };
-	const purge: DeskOptions["purge"] = (userId) =>
+	const users: DeskOptions["users"] = (path, body) =>
 		http.RequestAsync({
-			Url: `${url.gsub("/records/*$", "")[0]}/users/${userId}`,
-			Method: "DELETE",
+			Url: `${url.gsub("/records/*$", "")[0]}/users/${path}`,
+			Method: body === undefined ? "GET" : "POST",
 			Headers: { Authorization: http.GetSecret(RECORD_SERVER_TOKEN).AddPrefix(secretHeader.prefix) },
+			Body: body,
 		});
-	const desk = new Desk(platform, { ...names, ...cloud, backend: backendOver(http, { url, secretHeader }), purge });
+	const desk = new Desk(platform, { ...names, ...cloud, backend: backendOver(http, { url, secretHeader }), users });
 	return { desk, pace, refusal: () => cloud?.refusal() };
 }

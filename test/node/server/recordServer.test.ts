@@ -111,6 +111,50 @@ for (const kind of databases) {
 		assert.deepEqual(await records.keys("s", "g", ""), ["Guild", "Player_77"]);
 		await records.close();
 	});
+
+	test(`${kind}: a purge deletes the versions of a user and of the named keys, and no record`, async (t) => {
+		const server = await startServer(quietOptions(await newPlace(kind)));
+		t.after(() => server.close());
+		const root = `http://127.0.0.1:${(server.server.address() as AddressInfo).port}`;
+		const json = async (...request: Parameters<typeof send>) =>
+			JSON.parse((await send(...request)).text) as unknown;
+		const users = {
+			"s/g/Player_7": [],
+			"s/beta/Player_7": [],
+			"t/g/Player_7": [],
+			"t/g/Guild": [7, 8],
+			"t/g/Pet": [7],
+		};
+		for (const [place, userIds] of Object.entries(users)) {
+			const url = `${root}/records/${place}`;
+			const { etag } = await send("PUT", url, AS_NEW, bodyOf(1, userIds));
+			await send("DELETE", url, { "if-match": etag });
+			if (userIds.length > 0) await send("PUT", url, AS_NEW, bodyOf(2, userIds));
+		}
+		const [guild, pet] = ["Guild", "Pet"].map((key) => ({ store: "t", scope: "g", key }));
+		assert.deepEqual(await json("GET", `${root}/users/7`), { records: [pet], versions: [guild, pet] });
+
+		const erased = { store: "s", scope: "g", keys: ["Player_7"] };
+		for (const wrong of [
+			null,
+			{},
+			{ ...erased, keys: "Player_7" },
+			{ ...erased, keys: [7] },
+			{ ...erased, scope: "\0" },
+		])
+			assert.equal((await send("POST", `${root}/users/7/purge`, {}, JSON.stringify(wrong))).status, 400);
+		assert.equal((await send("POST", `${root}/users/7e0/purge`, {}, JSON.stringify(erased))).status, 400);
+		assert.deepEqual(await json("POST", `${root}/users/7/purge`, {}, JSON.stringify(erased)), {
+			versions: 3,
+			own: [pet],
+			shared: [guild],
+		});
+		const counts = Object.keys(users).map(
+			async (place) =>
+				((await json("GET", `${root}/records/${place}?versions=9`)) as { versions: [] }).versions.length,
+		);
+		assert.deepEqual(await Promise.all(counts), [0, 2, 2, 1, 1]);
+	});
 }
 
 test("requests without the token, without a condition, too large or too many are refused", async () => {
