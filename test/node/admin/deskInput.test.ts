@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { readRequest, type Request } from "../../../server/src/cli/access.ts";
 import { begin, commandOf } from "../../../server/src/cli/commands.ts";
 import type { Desk } from "../../../server/src/desk/index.ts";
+import type { UsageError } from "../../../server/src/input.ts";
 import { readEnvFile } from "../../../server/src/envFile.ts";
 import { readPlayers } from "../../../server/src/cli/players.ts";
 import { showProgress } from "../../../server/src/cli/terminal.ts";
@@ -129,9 +130,97 @@ test("a value means the same on the command line and in a file", () => {
 	for (const text of ["null", "{id:1}", "4K"])
 		for (const read of [() => readValue([`a=${text}`]), () => inFile(text)]) assert.throws(read);
 	assert.deepEqual(readValue(["coins=1000000000000000000"]), { coins: 1e18 });
-	assert.throws(() => readValue(["NULL"]), /must be JSON/);
+	for (const text of ["nil", "Nil", "null", "NULL", "undefined", "NaN"]) {
+		for (const read of [() => readValue([text]), () => readValue([`a=${text}`]), () => inFile(text)])
+			assert.throws(read, /missing value/, text);
+	}
 	assert.deepEqual(readValue(['skin="4K"']), { skin: "4K" });
 	assert.throws(() => readValue(["skin=4K"]), /write 'skin="4K"'$/);
+});
+
+test("a doubtful field is refused with each meaning, and honest text is sent as typed", () => {
+	for (const [word, bare, value] of [
+		["a=nil", "a=false", false],
+		["a=sword,", "a=sword", "sword"],
+		["a=false;", "a=false", false],
+		["a=,sword", "a=sword", "sword"],
+		["a==sword", "a=sword", "sword"],
+		["a=sword\r", "a=sword", "sword"],
+		["a= sword", "a=sword", "sword"],
+		["a='sword'", "a=sword", "sword"],
+		["a=“sword”", "a=sword", "sword"],
+		['a="sword",', "a=sword", "sword"],
+		['a=\\"sword\\"', "a=sword", "sword"],
+	] as const) {
+		assert.throws(
+			() => readValue([word, "count=5"]),
+			({ correction }: UsageError) => {
+				assert.deepEqual([correction!.wrong, correction!.choices[0]], [word, bare]);
+				assert.deepEqual(
+					correction!.choices.map((choice) => readValue([choice])),
+					[{ a: value }, { a: word.slice(2) }],
+				);
+				return true;
+			},
+			word,
+		);
+	}
+	for (const word of ["a=sword count=5", "a=sword, count=5", "a=sword;count=5", "a=,"])
+		assert.throws(() => readValue([word]), /would send the string.*If you mean a string/, word);
+	const texts = [
+		"None",
+		"Nile",
+		"Sorry, Ann!",
+		"Thanks.",
+		";)",
+		"players'",
+		"'tis",
+		'say "hi"',
+		"YQ==",
+		"https://a.example/?b=1&c=2",
+	];
+	for (const text of texts) assert.deepEqual(readValue([`a=${text}`]), { a: text });
+});
+
+test("a message's name that may be a value or a player needs JSON's quotes", async () => {
+	const nameOf = async (...words: Array<string>): Promise<unknown> => {
+		const request = readRequest(["send", "7", ...words], () => ({
+			BATON_SERVER: "a",
+			BATON_TOKEN: "b",
+		})) as Request;
+		const names = new Array<string>();
+		const desk = {
+			look: () => Promise.resolve({ key: "Player_7", kind: "record" }),
+			send: (_: number, name: string) => Promise.resolve({ key: "Player_7", count: names.push(name) }),
+		};
+		const begun = await begin(commandOf(request), desk as unknown as Desk, request);
+		if ("run" in begun) await begun.run();
+		return names[0];
+	};
+	for (const [name, ...rest] of [
+		["8", "500"],
+		["8"],
+		["8,9", "grant"],
+		["Player_8", "500"],
+		["U.8", "500", "--key", "U.{UserId}"],
+		["true", "500"],
+		["undefined", "500"],
+		["grant,", "500"],
+		["grant:", "500"],
+		["grant 500"],
+		["grant coins=500"],
+	] as const) {
+		await assert.rejects(
+			nameOf(name, ...rest),
+			({ message }: Error) => message.endsWith(`write '"${name}"'`),
+			name,
+		);
+		if (rest[0] !== "grant") assert.equal(await nameOf(`"${name}"`, ...rest), name);
+	}
+	await assert.rejects(nameOf('"sword"'), /looks like a value/);
+	for (const name of ["grant2", "2x_boost", "season 2", "shop:refund", "Player_ban"])
+		assert.equal(await nameOf(name, "1"), name);
+	assert.equal(await nameOf("daily reward"), "daily reward");
 });
 
 test("a sweep fails if a removal or a read has failed", async () => {

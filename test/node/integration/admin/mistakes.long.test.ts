@@ -27,12 +27,12 @@ test("the admin CLI explains a beginner's mistakes", async () => {
 	// Its retries take a while.
 	const refused = baton(`${stopped}/records`, "look", "7");
 
-	for (const words of [["500"], ["coins=500", "item=sword"]]) {
+	for (const words of [["500"], ["coins=500", "item=sword"], ["8", "500"]]) {
 		const { code, output } = await baton(url, "send", "7", ...words, "--create", "--yes");
 		assert.equal(code, 1, output);
 		assert.ok(output.includes(`"${words[0]!}" looks like a value`), output);
 	}
-	for (const words of [["reset"], ["500", "1"]])
+	for (const words of [["reset"], ['"500"', "1"]])
 		assert.equal((await baton(url, "send", "7", ...words, "--create", "--yes")).code, 0);
 
 	for (const words of [["look", "7"], ["versions", "7"], ["erase", "7", "--purge", "--yes"], ["sweep"]]) {
