@@ -103,7 +103,7 @@ function valueOf(text: string): RobloxValue | UDim | UDim2 | undefined {
 
 /**
  * Decodes a string from {@link toStored}. Does not yield. Throws for any other string, and for an enum item that Roblox
- * has removed.
+ * has removed, or renamed without keeping its former name.
  */
 export function fromStored<T extends RobloxValue | UDim | UDim2>(stored: Stored<T>): T {
 	checkDot(stored, "Baton.fromStored");

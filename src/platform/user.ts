@@ -6,6 +6,9 @@ export interface UserLike {
 	readonly DomainType: unknown;
 }
 
+/** The value of `Enum.DomainType.Experience`. Roblox has renamed that item, so its name depends on the engine's version. */
+const EXPERIENCE = 1;
+
 /** Recognizes a `User` by its fields, so that tests can pass a table. */
 export function isUser(value: unknown): value is UserLike {
 	if (!typeIs(value, "User") && !typeIs(value, "table")) return false;
@@ -15,7 +18,7 @@ export function isUser(value: unknown): value is UserLike {
 
 /** Converts an experience's `User` to its id, and leaves other values alone. An OAuth app's ids name other users. */
 export function idOrKey(who: number | string | UserLike): number | string | UserLike {
-	return isUser(who) && (who.DomainType as EnumItem).Name === "EXPERIENCE" ? who.Id : who;
+	return isUser(who) && (who.DomainType as EnumItem).Value === EXPERIENCE ? who.Id : who;
 }
 
 /** Returns true for a `Player`, or a test's table that stands for one. */

@@ -4,7 +4,7 @@ import { Platform } from "../../../src/platform/platform";
 import { CheckStore, STORE_NAME } from "../checkStore";
 import { startClone } from "../facts/disposableScript";
 import { Section } from "../report";
-import { planTrials } from "./trial";
+import { Outcome, planTrials } from "./trial";
 import { compareUserIds } from "./userIds";
 
 /** Where a driver keeps the records of a play test. */
@@ -53,7 +53,7 @@ export class ShippedCheck {
 				run: () => this.dropIn(),
 			},
 			{ what: "A driver saves the player", expected: "stored 5", run: () => this.player() },
-			{ what: "User.Id equals UserId", expected: "equal", run: () => compareUserIds(this.running().player) },
+			{ what: "A driver finds the profile of player.User", expected: "found", run: () => this.user() },
 			{ what: "A driver saves test player -1", expected: "stored 5", run: () => this.testPlayer() },
 			{ what: "A client that was there first sees", expected: "5, 8", run: () => this.client() },
 			{ what: "A leaderboard has the player's score", expected: "8", run: () => this.score() },
@@ -130,6 +130,11 @@ export class ShippedCheck {
 	private player(): string {
 		const { driver, player } = this.running();
 		return this.saved(driver.waitForProfile(player).unwrap());
+	}
+
+	private user(): Outcome {
+		const { driver, player } = this.running();
+		return compareUserIds(driver, player);
 	}
 
 	private testPlayer(): string {

@@ -1,8 +1,13 @@
+import type { DataDriver } from "../../../src";
 import type { UserLike } from "../../../src/platform/user";
 import { Outcome } from "./trial";
 
-/** Baton takes `player.User` and `player.UserId` for the same key, which holds only if their numbers are equal. */
-export function compareUserIds(player: Player): Outcome {
-	const { Id } = (player as unknown as { readonly User: UserLike }).User;
-	return { measured: `User.Id ${Id}, UserId ${player.UserId}`, isGood: Id === player.UserId };
+/** Checks that a driver finds a player's profile by `player.User`, as it does by `UserId`. Yields until it has loaded. */
+export function compareUserIds<T extends object>(driver: DataDriver<T>, player: Player): Outcome {
+	const user = (player as unknown as { readonly User: UserLike }).User;
+	const profile = driver.waitForProfile(player).unwrap();
+	const [isOk, found] = pcall(() => driver.get(user));
+	const isGood = isOk && found === profile;
+	const ids = `User.Id ${user.Id} in ${user.DomainType}, UserId ${player.UserId}`;
+	return { measured: `${isGood ? "found" : "not found"}: ${ids}`, isGood };
 }

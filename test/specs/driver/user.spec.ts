@@ -2,9 +2,14 @@ import { transaction, UserLike } from "../../../src";
 import { expectText, failureOf, thrownBy } from "../assertions";
 import { KEY, play, playWith, USER } from "../game";
 
+/** Returns a `User` as Roblox makes it. `@rbxts/types` lacks the current names of its domain types. */
+function userIn(domain: "Experience" | "Group" | "OAuth" | "Global"): Pick<User, keyof UserLike> {
+	return { Id: USER, DomainType: Enum.DomainType.FromName(domain)! };
+}
+
 export = () => {
 	it("load, get, send, peek, listVersions, restoreAt and erase accept a Roblox User in place of a user id", () => {
-		const user: Pick<User, keyof UserLike> = { Id: USER, DomainType: Enum.DomainType.EXPERIENCE };
+		const user = userIn("Experience");
 		playWith({ attach: false }, (lobby, world) => {
 			const { driver } = lobby;
 			const gift = driver.message("gift", ({ coins }, more: number) => ({ coins: coins + more }));
@@ -27,11 +32,12 @@ export = () => {
 		});
 	});
 
-	it("load and erase reject a User from an OAuth app", () => {
-		const user = { Id: USER, DomainType: Enum.DomainType.OAUTH };
+	it("load and erase reject a User from an OAuth app or any other domain", () => {
 		play((lobby) => {
-			expectText(failureOf(lobby.run(() => lobby.driver.load(user))).message, "use player.UserId");
-			thrownBy(() => lobby.driver.erase(user), "takes a user id");
+			for (const user of [userIn("OAuth"), userIn("Group"), userIn("Global")]) {
+				expectText(failureOf(lobby.run(() => lobby.driver.load(user))).message, "use player.UserId");
+				thrownBy(() => lobby.driver.erase(user), "takes a user id");
+			}
 			expect(lobby.writes({ key: KEY })).to.equal(0);
 		});
 	});

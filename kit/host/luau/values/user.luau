@@ -20,7 +20,7 @@ function User.fromId(id: any): any
 	if tonumber(id) == nil then
 		api.raise(`User.fromId takes a user id, not {define.typeof(id)}`)
 	end
-	return kind.make({ Id = tonumber(id), DomainType = Enum.DomainType.EXPERIENCE, DomainId = DOMAIN_ID })
+	return kind.make({ Id = tonumber(id), DomainType = Enum.DomainType.Experience, DomainId = DOMAIN_ID })
 end
 
 -- A string that was made on Roblox has another format, so it is refused.
