@@ -3,6 +3,9 @@ import { Scheduler } from "./scheduler";
 import { EmulatedSignal } from "./signal";
 import { Switches } from "./switches";
 
+/** How long a kicked player stays in `Players`, as recorded in Studio. */
+export const KICK_SECONDS = 1;
+
 /** A player as the emulated server shows it; a new object for each join. */
 export class EmulatedPlayer {
 	public readonly ClassName = "Player";
@@ -21,7 +24,7 @@ export class EmulatedPlayer {
 		this.face = this as unknown as Player;
 	}
 
-	/** Disconnects the player, a moment later. */
+	/** Removes the player, a second later. */
 	public Kick(message?: string): void {
 		this.owner.kick(this, message ?? "");
 	}
@@ -87,8 +90,10 @@ export class EmulatedPlayers {
 		return this.present.size();
 	}
 
-	/** Adds a player and fires PlayerAdded. */
+	/** Adds a player and fires PlayerAdded. A kicked `Player` of the same user is removed first. */
 	public add(userId: number, name: string): Player {
+		for (const { UserId, face } of this.present)
+			if (UserId === userId && this.isKicked(face)) this.remove(face, "CreatorKick");
 		this.beforeChange();
 		const player = new EmulatedPlayer(this, userId, name);
 		if (this.dress !== undefined) player.face = this.dress(player);
@@ -112,11 +117,15 @@ export class EmulatedPlayers {
 		this.onGone?.(who);
 	}
 
-	/** Notes a kick; the player leaves a frame later. */
+	public isKicked(who: Player): boolean {
+		return this.kicks.some(({ player }) => player === who);
+	}
+
+	/** Records a kick, and removes the player after {@link KICK_SECONDS}. */
 	public kick(player: EmulatedPlayer, message: string): void {
 		if (player.Parent !== this || !this.runner.alive) return;
 		this.kicks.push({ player: player.face, userId: player.UserId, message, at: this.scheduler.now });
 		this.note(`kick ${player.UserId}: ${message}`);
-		this.scheduler.after(1 / 60, () => this.runner.act(() => this.remove(player.face, "CreatorKick")));
+		this.scheduler.after(KICK_SECONDS, () => this.runner.act(() => this.remove(player.face, "CreatorKick")));
 	}
 }

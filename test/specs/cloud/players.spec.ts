@@ -41,7 +41,7 @@ export = () => {
 			});
 		});
 
-		it("Kick records its message and disconnects a moment later, so the code after it still runs", () => {
+		it("Kick records its message and disconnects a second later, so the code after it still runs", () => {
 			withServer({}, (server, world) => {
 				let removed = 0;
 				server.platform.players.PlayerRemoving.Connect(() => (removed += 1));
@@ -51,7 +51,7 @@ export = () => {
 					expect(player.Parent).to.be.ok();
 				});
 				expect(removed).to.equal(0);
-				world.wait(0.1);
+				world.wait(1.1);
 				player.Kick("again");
 				world.wait(0.1);
 				expect(removed).to.equal(1);
@@ -59,6 +59,18 @@ export = () => {
 				expect(server.kicks[0].message).to.equal("Please rejoin.");
 				expect(server.kicks[0].userId).to.equal(7);
 				expect(server.players().size()).to.equal(0);
+			});
+		});
+
+		it("a kicked player who rejoins the same server at once replaces their old Player", () => {
+			withServer({}, (server, world) => {
+				const kicked = server.join(7);
+				kicked.Kick();
+				const back = server.join(7);
+				expect(kicked.Parent).to.equal(undefined);
+				world.wait(2);
+				expect(server.players().size()).to.equal(1);
+				expect(server.players()[0]).to.equal(back);
 			});
 		});
 

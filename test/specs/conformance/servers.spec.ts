@@ -15,6 +15,17 @@ export = () => {
 		});
 	});
 
+	it("a kicked player stays in Players for about a second [engine]", () => {
+		withServer({}, (server, world) => {
+			const player = server.join(7);
+			server.run(() => player.Kick());
+			world.wait(0.9);
+			expect(server.players().includes(player)).to.equal(true);
+			world.wait(0.2);
+			expect(player.Parent).to.equal(undefined);
+		});
+	});
+
 	it("a restart sends all players of a server to one new server [docs: update-games]", () => {
 		simulate({}, (world) => {
 			const old = world.startServer();

@@ -287,6 +287,14 @@ export = () => {
 			expectText(playChaos(1, NOTHING, boot).failure, 'a table with "actions" and "rules"');
 		});
 
+		it("does not count a player as admitted who is kicked just before the final check", () => {
+			// That check comes 24.5 s after the join, when the player is still in Players.
+			const kickLate = ({ platform: { players, task: tasks } }: Server) =>
+				players.PlayerAdded.Connect((player) => tasks.delay(24, () => player.Kick("late")));
+			const boot = gameOf(moving, () => {}, kickLate);
+			expectText(playChaos(1, NOTHING, boot).failure, "everybody can play again", "is kicked: late");
+		});
+
 		it("reports a rule that throws, players who cannot join, and purchases that are never granted", () => {
 			const rules = { "coins are counted": () => error("there are no coins") };
 			const broken = playChaos(

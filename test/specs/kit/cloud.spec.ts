@@ -49,6 +49,20 @@ export = () => {
 			expect(ann.isPlaying()).to.equal(false);
 		});
 
+		it("counts a kicked player as not playing while they are still in Players, and lets them rejoin", () => {
+			const { cloud, first } = startTwo();
+			const ann = first.server.join(1, "Ann");
+			cloud.wait(5);
+			first.server.run(() => ann.player.Kick("bye"));
+			cloud.wait(0.5);
+			expect(ann.player.Parent).to.be.ok();
+			expect(ann.isPlaying()).to.equal(false);
+			ann.join();
+			cloud.wait(5);
+			expect(ann.isPlaying()).to.equal(true);
+			expect(first.driver.get(1)?.data.coins).to.equal(20);
+		});
+
 		it("keeps running while a spec waits with task.wait", () => {
 			const { cloud, first } = startTwo();
 			first.server.join(1);
