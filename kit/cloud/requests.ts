@@ -22,6 +22,8 @@ export interface CallDescriptor {
 	 * Lets the call through at once or later (a queue), or refuses it with an error text. Runs when the call is made.
 	 */
 	readonly admit?: (proceed: () => void, refuse: (text: string) => void) => void;
+	/** Runs just before the call returns or throws, even if its thread has been cancelled. */
+	readonly onEnd?: () => void;
 	/** Runs when the request reaches the service, unless a fault has stopped it. Throwing fails the call. */
 	readonly arrive?: () => void;
 	/** Returns true if the next stage runs a transform, which cannot happen while the server is paused or dead. */
@@ -350,6 +352,7 @@ class Flight<T> {
 					entry.outcome = "failed";
 					entry.failure = heard.text;
 				} else if (entry.outcome === "pending") entry.outcome = "ok";
+				this.descriptor.onEnd?.();
 				this.deliver(heard);
 			});
 		});

@@ -17,6 +17,7 @@ import { Packed, unpackStored } from "./json-copy";
 import { KeyInfoSnapshot } from "./key-info";
 import { KeyHistory, StoredVersion, unlessDeleted } from "./key-history";
 import { KeyPage, ListedKeys, ListPages } from "./pages";
+import { WriteTurns } from "./turns";
 import { UpdateRun } from "./update";
 import { takeNumberKeys } from "../numberKeys";
 
@@ -37,6 +38,7 @@ export class StoreHandle implements Store {
 	public readonly ClassName = "DataStore";
 	public readonly cache: ReadCache;
 	public readonly shelf: Shelf;
+	private readonly turns = new WriteTurns();
 
 	public constructor(
 		public readonly world: StoreWorld,
@@ -105,7 +107,8 @@ export class StoreHandle implements Store {
 		transform: (value: unknown, info: KeyInfo | undefined) => TransformReturn,
 	): ReadAnswer {
 		const { switches, requests } = this.world;
-		const cached = switches.updateCache !== "off" ? this.cache.find(key) : undefined;
+		// An update that waits for its turn must not run its transform yet.
+		const cached = switches.updateCache !== "off" && !this.turns.isBusy(key) ? this.cache.find(key) : undefined;
 		const kinds: Array<RequestKind> = cached !== undefined ? ["StandardWrite"] : ["StandardRead", "StandardWrite"];
 		const call = this.describe("UpdateAsync", key, kinds);
 		const run = new UpdateRun(this, key, this.history(key), transform);
@@ -333,7 +336,8 @@ export class StoreHandle implements Store {
 	private describe(op: string, key: string, kinds: ReadonlyArray<RequestKind>): CallDescriptor {
 		const call = describeKeyCall(this, op, key, kinds);
 		const isMiss = kinds[0] === "StandardRead" && this.shelf.keys.get(key)?.live() === undefined;
-		return { ...call, isMiss };
+		const isWrite = kinds.includes("StandardWrite") || kinds.includes("StandardRemove");
+		return { ...(isWrite && this.world.switches.writesTakeTurns ? this.turns.inTurn(key, call) : call), isMiss };
 	}
 }
 

@@ -1,5 +1,6 @@
 import { DataStoreService } from "@rbxts/services";
 import { STORE_NAME } from "../checkStore";
+import { SIDE_BY_SIDE, TWO_WRITES, twoWrites } from "../twoWrites";
 import { Fact, fails, Measuring, read, show, update } from "./fact";
 
 /** The number of threads that write one key at the same time, and how often each does. */
@@ -134,6 +135,11 @@ export const dataStoreFacts: ReadonlyArray<Fact> = [
 		what: "Four writers count one key up, then one alone",
 		expected: "25 updates count to 25, 0 saw an older copy",
 		measure: counting,
+	},
+	{
+		what: TWO_WRITES,
+		expected: SIDE_BY_SIDE,
+		measure: ({ platform, store, key }) => twoWrites(platform, store, key),
 	},
 	{ what: "User ids and metadata that an update leaves out", expected: "{} and {}", measure: leftOut },
 	{ what: "A table in the metadata", expected: `{["a"] = {["b"] = 1}}`, measure: tableInMetadata },

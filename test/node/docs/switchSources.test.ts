@@ -5,7 +5,7 @@ import { filesBelow, fromRoot } from "../../../tools/lib/root.ts";
 
 const read = (file: string): string => readFileSync(fromRoot(file), "utf8");
 
-const SOURCE = /\[(task|live|engine|docs: [^\]]+|guess|harmless guess|setting)(; [^\]]+)?\]/;
+const SOURCE = /\[(task|live|engine|docs: [^\]]+|guess|harmless guess|unknown|setting)(; [^\]]+)?\]/;
 
 const switches = [...read("kit/cloud/switches.ts").matchAll(/\/\*\*((?:(?!\*\/)[^])*)\*\/\s+readonly (\w+):/g)].map(
 	([, comment, name]) => ({ name: name!, source: SOURCE.exec(comment!)?.[0] }),

@@ -13,6 +13,7 @@ const CHANGED: ReadonlyArray<readonly [what: string, switches: Partial<Switches>
 	// An update that starts from the cache reads nothing, so nothing older either.
 	["Four writers count one key up, then one alone", { updateBase: "older", updateCache: "off" }],
 	["Four writers count one key up, then one alone", { updateBase: "unchecked" }],
+	["Two updates of one key from one server", { writesTakeTurns: true }],
 	["NaN and infinity are stored as", { nanStorable: false }],
 	["A server hears its own message after", { selfDelivery: false }],
 	["A message's time of sending", { messageSentWhole: true }],

@@ -7,7 +7,7 @@ import { listing } from "./listing";
 import { crash, roster, shutdown, start } from "./lives";
 import { fullMemory, memory, memoryValues } from "./memory";
 import { fullQueue } from "./queue";
-import { race } from "./race";
+import { ownRace, race } from "./race";
 import { stuckTrade } from "./stuckTrade";
 
 export { noteServer } from "./lives";
@@ -26,6 +26,7 @@ export const SCENES: ReadonlyArray<Scene> = [
 	cache,
 	writeBack,
 	lateRead,
+	ownRace,
 	race,
 	...hops,
 	trade,

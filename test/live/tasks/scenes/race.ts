@@ -1,4 +1,5 @@
 import { DataStoreService } from "@rbxts/services";
+import { TWO_WRITES, twoWrites } from "../../twoWrites";
 import { timed } from "../findings";
 import { Scene, Stage } from "../stage";
 
@@ -40,6 +41,12 @@ function countUp({ raw }: Stage): Tally {
 	tally.spent = before + tally.seconds * REFILL_PER_SECOND - writes();
 	return tally;
 }
+
+export const ownRace: Scene = {
+	title: "One server writes one key twice at once",
+	requests: 3,
+	a: ({ found, platform, raw }) => found.fact(TWO_WRITES, twoWrites(platform, raw, "twice")),
+};
 
 export const race: Scene = {
 	title: "Two servers write one key",

@@ -261,10 +261,11 @@ const OTHER_CLOUDS: ReadonlyArray<readonly [switches: EmulationOptions["switches
 		],
 	],
 	[
-		{ updateCache: "inOrder", cacheMissing: true, memorySetTellsCreation: false },
+		{ updateCache: "inOrder", cacheMissing: true, memorySetTellsCreation: false, writesTakeTurns: true },
 		[
 			/^A read that is answered after a write: leaves the newer copy/,
 			/^After a key was found missing, an update sees: the cached copy/,
+			/^Two updates of one key from one server: take turns \(DIFFERS; the emulator: run side by side/,
 			/^A map's SetAsync answers, .*: true, true/,
 		],
 	],
