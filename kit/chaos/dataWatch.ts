@@ -2,7 +2,8 @@ import { World } from "../cloud/world";
 import { Chaos } from "./chaos";
 import { GameServer, isEditing } from "./gameServers";
 import { gainsOf, Transfers, Half, Mover } from "./transfers";
-import { Change, History } from "./history";
+import { Change, History, timeOf } from "./history";
+import { Line } from "./story";
 import { Seat, User, Users } from "./users";
 
 /** The effects of one game's faults on its players. Times are in virtual seconds. */
@@ -39,7 +40,7 @@ export class DataWatch {
 	private hasYielded = false;
 	private readonly stays = new Array<Stay>();
 	private readonly lastHistories = new Map<User, History>();
-	private readonly gifts = new Transfers<History>();
+	private readonly gifts = new Transfers<Stay>();
 	/** Each server's `chaos` module, or false while it loads. */
 	private readonly modules = new Map<GameServer, Chaos | false>();
 
@@ -75,23 +76,24 @@ export class DataWatch {
 	public felt(): Felt {
 		const now = this.world.now();
 		const gifts = this.gifts.all();
-		const isTorn = (halves: ReadonlyArray<Half<History>>): boolean => {
-			const fates = halves.mapFiltered(({ who, changes }) => who.fateOf(changes));
-			return fates.includes("lost") && fates.includes("kept");
-		};
 		return {
 			waits: this.stays.map(({ seat, loadedAt, endedAt }) => (loadedAt ?? endedAt ?? now) - seat.since),
 			unserved: this.stays.filter(({ loadedAt }) => loadedAt === undefined).size(),
 			losses: this.stays.mapFiltered(lossOf),
 			gifts: gifts.size(),
-			torn: gifts.filter(isTorn).size(),
+			torn: gifts.mapFiltered(markOf).size(),
 		};
+	}
+
+	/** Returns a log line for each half-saved transfer. */
+	public marks(): ReadonlyArray<Line> {
+		return this.gifts.all().mapFiltered(markOf);
 	}
 
 	private look(): void {
 		const { stays, users } = this;
 		while (stays.size() < users.visits.size()) stays.push({ ...users.visits[stays.size()] });
-		const changed = new Map<GameServer, Array<Mover<History>>>();
+		const changed = new Map<GameServer, Array<Mover<Stay>>>();
 		for (const stay of stays) {
 			if (stay.endedAt !== undefined) continue;
 			const { on, player } = stay.seat;
@@ -100,7 +102,7 @@ export class DataWatch {
 			// A crashed server's data is still readable, so this takes its final sample.
 			const changes = player.Parent === undefined ? [] : this.changesOf(stay, at);
 			if (!changes.isEmpty())
-				changed.set(on, [...(changed.get(on) ?? []), { who: stay.history!, gains: gainsOf(changes) }]);
+				changed.set(on, [...(changed.get(on) ?? []), { who: stay, gains: gainsOf(changes) }]);
 		}
 		for (const [, movers] of changed) this.gifts.note(movers);
 	}
@@ -139,6 +141,19 @@ export class DataWatch {
 		}
 		return this.modules.get(on) || undefined;
 	}
+}
+
+/** Returns the log line of a transfer, or undefined unless it is half-saved. */
+function markOf(halves: ReadonlyArray<Half<Stay>>): Line | undefined {
+	const fates = halves.map(({ who, changes }) => who.history!.fateOf(changes) ?? "unknown");
+	const [kept, lost] = [halves[fates.indexOf("kept")], halves[fates.indexOf("lost")]];
+	if (kept === undefined || lost === undefined) return undefined;
+	const { user, seat } = kept.who;
+	const text =
+		`HALF-SAVED: a transfer on server ${seat.on.server.name} is in the next load of ${user.name}, ` +
+		`but not in that of ${lost.who.user.name}`;
+	// The mark follows the other lines of its moment, which include the transfer's action.
+	return { at: timeOf(kept.changes[0]), order: math.huge, text };
 }
 
 /** Returns the seconds of lost progress, or undefined unless the server crashed before the stay's final save. */

@@ -6,7 +6,7 @@ import { Boot } from "../../../kit/chaos/gameServers";
 import { playChaos } from "../../../kit/chaos/play";
 import { Server } from "../../../kit/cloud/server";
 import { DataDriver } from "../../../src";
-import { expectText } from "../assertions";
+import { expectText, holds } from "../assertions";
 
 const NOTHING: ReadonlySet<string> = new Set();
 const LOAD_SECONDS = 1;
@@ -33,8 +33,8 @@ function gameOf(moduleOf: (server: Server) => Partial<Chaos>): Boot {
 function giftGame(keeps: (userId: number) => boolean) {
 	const stored = new Map<number, { coins: number }>();
 	const holders = new Map<number, Player>();
-	const truth = { gifts: 0 };
-	const boot = gameOf(({ platform }) => {
+	const truth = { gifts: 0, times: new Array<number>() };
+	const boot = gameOf(({ platform, world }) => {
 		const loaded = new Map<Player, { coins: number }>();
 		platform.players.PlayerAdded.Connect((player) => {
 			platform.task.wait(LOAD_SECONDS);
@@ -56,6 +56,7 @@ function giftGame(keeps: (userId: number) => boolean) {
 					from.coins -= 1;
 					to.coins += 1;
 					truth.gifts += 1;
+					truth.times.push(world.now());
 				},
 			},
 		};
@@ -82,6 +83,49 @@ export = () => {
 				for (const seconds of felt.losses) lost += seconds;
 			}
 			expect(gifts > 20 && lost > 1).to.equal(true);
+		});
+
+		it("marks each half-saved transfer in the trace, with its time and its players", () => {
+			let marked = 0;
+			for (const seed of $range(1, 4)) {
+				const { boot, truth } = giftGame((userId) => userId === 1);
+				const report = playChaos(seed, NOTHING, boot);
+				const marks = report.markedStory().filter((line) => holds(line, "HALF-SAVED"));
+				expect(marks.size()).to.equal(truth.gifts);
+				marks.forEach((line, index) => {
+					expectText(line, "%.2f s".format(truth.times[index]), "next load of Ann, but not in that of Bob");
+				});
+				marked += marks.size();
+			}
+			expect(marked > 0).to.equal(true);
+		});
+
+		it("does not count a transfer as half-saved if a leave handler takes it away again", () => {
+			let gifts = 0;
+			for (const seed of $range(1, 4)) {
+				const stored = new Map([1, 2].map((userId) => [userId, { coins: 0, received: 0 }]));
+				const boot = gameOf(({ platform: { players } }) => {
+					players.PlayerRemoving.Connect(({ UserId }) => {
+						if (UserId === 2) stored.get(2)!.coins = 0;
+					});
+					return {
+						players: 2,
+						dataOf: ({ UserId }) => stored.get(UserId),
+						actions: {
+							give: (player) => {
+								if (player.userId !== 1 || player.partner() === undefined) return;
+								stored.get(1)!.coins -= 1;
+								stored.get(2)!.coins += 1;
+								stored.get(2)!.received += 1;
+							},
+						},
+					};
+				});
+				const felt = figuresOf(seed, boot).felt!;
+				expect(felt.torn).to.equal(0);
+				gifts += felt.gifts;
+			}
+			expect(gifts > 0).to.equal(true);
 		});
 
 		it("detects a transfer while players also earn coins, and does not count a purchase as one", () => {

@@ -87,6 +87,15 @@ export = () => {
 			expect(fatesOf(7)).to.equal("? ? ?");
 		});
 
+		it("does not count a change as lost if a later one was kept", () => {
+			const visit = [{ coins: 1 }, { coins: 2 }, { coins: 2, pet: "Rex" }, { coins: 3, pet: "Rex" }];
+			const fateWith = (coins: number) => {
+				const { history, changes } = play(visit, { coins });
+				return history.fateOf(changes[2]) ?? "unknown";
+			};
+			expect([1, 2, 3].map(fateWith).join(" ")).to.equal("lost lost unknown");
+		});
+
 		it("rejects a table that contains itself", () => {
 			const profile: { owner?: object } = {};
 			profile.owner = profile;
