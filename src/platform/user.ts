@@ -6,7 +6,9 @@ export interface UserLike {
 	readonly DomainType: unknown;
 }
 
-/** The value of `Enum.DomainType.Experience`. Roblox has renamed that item, so its name depends on the engine's version. */
+/**
+ * The value of `Enum.DomainType.Experience`. Roblox has renamed that item, so its name depends on the engine's version.
+ */
 const EXPERIENCE = 1;
 
 /** Recognizes a `User` by its fields, so that tests can pass a table. */

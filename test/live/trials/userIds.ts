@@ -2,7 +2,9 @@ import type { DataDriver } from "../../../src";
 import type { UserLike } from "../../../src/platform/user";
 import { Outcome } from "./trial";
 
-/** Checks that a driver finds a player's profile by `player.User`, as it does by `UserId`. Yields until it has loaded. */
+/**
+ * Checks that a driver finds a player's profile by `player.User`, as it does by `UserId`. Yields until it has loaded.
+ */
 export function compareUserIds<T extends object>(driver: DataDriver<T>, player: Player): Outcome {
 	const user = (player as unknown as { readonly User: UserLike }).User;
 	const profile = driver.waitForProfile(player).unwrap();
