@@ -137,11 +137,20 @@ export = () => {
 					meanwhile: (home) => [BOB, CAT].forEach((user) => home.leave(user)),
 				},
 				"the server shuts down as it wakes": { afterwards: ({ server }) => server.shutdown() },
-				"a kick takes a second": { kickSeconds: 1 },
+				"a kick takes a second and a half": { kickSeconds: 1.5 },
+				"the server freezes again between the kicks and the leaves": {
+					afterwards: ({ server, world }) => {
+						world.waitUntil(() => server.kicks.some(({ userId }) => userId === BOB), 30);
+						server.pause();
+						world.wait(20);
+						server.resume();
+					},
+				},
 			};
 			for (const [how, story] of pairs(KEEPING)) {
 				// A drop-in's shutdown ends its sessions before `PlayerRemoving`, as the originals do.
-				if (story.afterwards !== undefined && hook.match("^Profile.*PlayerRemoving")[0] !== undefined) continue;
+				if (how.find("shuts down")[0] !== undefined && hook.match("^Profile.*PlayerRemoving")[0] !== undefined)
+					continue;
 				it(`keeps the houses if ${how} [long]`, () => {
 					const { gems, house } = afterRewind(hook, { onLeave: pack, ...story });
 					same(`${gems} ${house}`, `${REWOUND} ${PACKED}`, "the data");
