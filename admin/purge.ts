@@ -47,8 +47,9 @@ export class Purger {
 		const others = found.value.records.filter((place) => isOther(place) && !isJournal(place));
 		if (others.isEmpty()) return ok(found.value.versions.filter(isOther));
 		const message =
-			`Baton: nothing was erased: user ${userId} also has ${namesOf(others)}. Check --store, --scope and --key. ` +
-			"If those records must go too, first erase each with --keep-versions (the option purge: false) or " +
+			`Baton: nothing was erased: user ${userId} also has ${namesOf(others)}. Check --store, --scope and --key, ` +
+			`which name "${keys[0]}" in store "${this.store}". ` +
+			"If those records must go too, first erase each with its own flags and --keep-versions (the option purge: false) or " +
 			"driver.erase, and then purge. To leave them, erase this one with --keep-versions";
 		return err(new BatonError("invalid_record", message, { store: this.store, retryable: false }));
 	}

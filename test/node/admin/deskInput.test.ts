@@ -167,6 +167,8 @@ test("a doubtful field is refused with each meaning, and honest text is sent as 
 	}
 	for (const word of ["a=sword count=5", "a=sword, count=5", "a=sword;count=5", "a=,"])
 		assert.throws(() => readValue([word]), /would send the string.*If you mean a string/, word);
+	assert.throws(() => readValue(["a=it's x=5"]), /write 'a="it'\\''s x=5"'$/);
+	assert.throws(() => readValue(["sword"]), /write a string as '"sword"'/);
 	const texts = [
 		"None",
 		"Nile",
