@@ -34,13 +34,13 @@ export = () => {
 	});
 
 	describe("rule 2.6: a session belongs to a Player instance", () => {
-		it("a rejoin before the old instance's PlayerRemoving keeps the profile and its unsaved data", () => {
+		it("a rejoin before the old instance's PlayerRemoving releases its profile, and loads all its data", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
 				const player = lobby.server.join(7);
 				const profile = lobby.profile(player);
-				expect(profile).to.equal(old.profile);
+				expect(old.profile.active).to.equal(false);
 				expect(profile.data.coins).to.equal(5);
 				expect(profile.player).to.equal(player);
 				expect(lobby.profile(player)).to.equal(profile);
@@ -54,7 +54,7 @@ export = () => {
 				lobby.set(profile, 6);
 				lobby.server.leave(player);
 				settled(lobby, 6);
-				expect(world.trace.durableWrites({ key: KEY })).to.equal(2);
+				expect(world.trace.durableWrites({ key: KEY })).to.equal(4);
 			});
 		});
 
