@@ -110,7 +110,10 @@ export class HouseServer {
 			if (this.hook === "driver, onReleasing") profile.onReleasing(() => this.onLeave(player.UserId));
 			return {
 				data: () => profile.data as Home,
-				edit: (change) => profile.edit((data) => void change(data)),
+				edit: (change) =>
+					profile.edit((data) => {
+						change(data);
+					}),
 				isActive: () => driver.profileOf(player) !== undefined,
 			};
 		};
