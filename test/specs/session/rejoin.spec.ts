@@ -34,7 +34,19 @@ export = () => {
 	});
 
 	describe("rule 2.6: a session belongs to a Player instance", () => {
-		it("a rejoin before the old instance's PlayerRemoving releases its profile, and loads all its data", () => {
+		it("a rejoin just before the old instance's PlayerRemoving gets what its handler saves", () => {
+			play((lobby, world) => {
+				const old = lobby.join(7);
+				const { PlayerRemoving } = lobby.server.platform.players;
+				lobby.run(() => PlayerRemoving.Connect((player) => lobby.driver.profileOf(player)?.set("coins", 5)));
+				const coming = lobby.coming(7);
+				world.wait(1);
+				lobby.server.leave(old.player);
+				expect(coming.wait().profile?.data.coins).to.equal(5);
+			});
+		});
+
+		it("a rejoin long before the old instance's PlayerRemoving releases its profile, and loads all its data", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
 				lobby.set(old.profile, 5);
@@ -45,7 +57,7 @@ export = () => {
 				expect(profile.player).to.equal(player);
 				expect(lobby.profile(player)).to.equal(profile);
 				const waited = lobby.wait(old.player);
-				expect(waited.success ? "ready" : waited.error.type).to.equal("player_left");
+				expect(waited.success ? "ready" : waited.error.type).to.equal("released");
 				lobby.server.leave(old.player);
 				world.wait(5);
 				expect(profile.active).to.equal(true);
