@@ -256,6 +256,9 @@ return function()
 		cloud:expectWarning(STOPPED)
 		cloud:expectWarning("script_timeout")
 		cloud:expectError("a script timeout interrupted this call")
+		if case == DRIVER_CASES["in a queued message"] then
+			cloud:expectWarning("update_dropped")
+		end
 		local scene = newScene(cloud, open, isTimeout)
 		scene.task.delay(0, case, scene)
 		cloud:waitUntil(function()
