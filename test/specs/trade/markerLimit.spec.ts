@@ -69,6 +69,7 @@ export = () => {
 					same(hasUsedJournal(world), isSmall, "the use of a journal");
 					const writes = world.trace.select({ service: "DataStore", since }).filter(({ wrote }) => wrote);
 					same(writes.size(), isSmall ? 6 : 3, "the writes before the answer");
+					must(world.now() - since < (isSmall ? 1.1 : 0.65), `it took ${world.now() - since} s`);
 					must(longest() < 2000, `${longest()} bytes were encoded`);
 				}));
 
