@@ -1,3 +1,4 @@
+import { simulate } from "../../../kit/cloud/simulate";
 import { create } from "../../../src/dropIn/profileStore";
 import { PRESENCE_MAP } from "../../../src/handoff/presence";
 import { TAILS_NAME } from "../../../src/wal/generation";
@@ -6,6 +7,7 @@ import { APIS, flood } from "../../simulation/cheater/giftServer";
 import { must, same } from "../assertions";
 import { SETTLE_SECONDS } from "../game";
 import { ANN, BOB, CAT, freezeAndHop, GiftScene, playGifts } from "./gifts";
+import { HouseServer } from "./houseServer";
 
 /** The check after a freeze has ended by then, even if it repeats its reads. */
 const CHECK_SECONDS = 30;
@@ -36,6 +38,32 @@ function freezeTwice({ home, world }: GiftScene, meanwhile: () => void): void {
 
 // Ways in which a player could once keep a server from rewinding, and so copy a gift.
 export = () => {
+	it("rule T4.9: no mailed item is copied if its sender's unanswered release finds the lock taken", () =>
+		simulate({ profile: "live", maxSeconds: 2000 }, (world) => {
+			const [home, away] = [1, 2].map(() => new HouseServer(world, "driver, onReleasing"));
+			const { server } = home;
+			const ann = home.join(ANN);
+			server.run(() => ann.edit((data) => data.gems.push("gem")));
+			world.wait(SETTLE_SECONDS);
+			home.onLeave = () => {
+				ann.edit((data) => data.gems.clear());
+				server.task.spawn(() => home.mail(BOB, "gem"));
+			};
+			// Neither the log nor the record gets the removal, and the release is retried before the check reads.
+			world.faults.add({ server, service: "MemoryStore", store: TAILS_NAME, effect: "hang", count: 1 });
+			const writes = { server, service: "DataStore", op: "UpdateAsync", key: `Player_${ANN}` } as const;
+			const release = world.faults.add({ ...writes, effect: "hang", count: 1 });
+			home.leave(ANN);
+			world.waitUntil(() => release.hits > 0, 5);
+			server.pause();
+			const gems = away.join(ANN).data().gems.size();
+			world.wait(60);
+			world.faults.add({ server, service: "MemoryStore", op: "GetAsync", effect: "delay", seconds: 3 });
+			server.resume();
+			world.wait(2 * CHECK_SECONDS);
+			same(gems + away.join(BOB).data().gems.size(), 1, "the gems");
+		}));
+
 	for (const api of ["driver", "logStore"] as const) {
 		it(`rule T4.8: a gift stays whole if a friend's rejoins use up the read quota of a part (${api}) [long]`, () => {
 			playGifts(api, (scene) => {
