@@ -23,7 +23,7 @@ world:run(function()
 	local server = world:startServer({ isStudio = true })
 	local screen
 	local player = server:join(1)
-	player.User = { Id = 1 }
+	player.User = { Id = 1, DomainType = { Name = "Experience", Value = 1 } }
 	player.WaitForChild = function()
 		return screen
 	end
