@@ -46,6 +46,19 @@ export = () => {
 			});
 		});
 
+		it("a rejoin that waits for the old instance's PlayerRemoving gets its profile after a freeze", () => {
+			play((lobby, world) => {
+				const old = lobby.join(7);
+				const coming = lobby.coming(7);
+				world.wait(1);
+				lobby.server.pause();
+				lobby.server.leave(old.player);
+				world.wait(40);
+				lobby.server.resume();
+				expect(coming.wait().profile).to.be.ok();
+			});
+		});
+
 		it("a rejoin long before the old instance's PlayerRemoving releases its profile, and loads all its data", () => {
 			play((lobby, world) => {
 				const old = lobby.join(7);
