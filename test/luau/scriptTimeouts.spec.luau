@@ -289,6 +289,9 @@ return function()
 		scene.server:run(function()
 			scene.add(scene.ann, -50)
 			scene.add(scene.cy, 50)
+			if case == DRIVER_CASES["in a queued message"] and not isTimeout then
+				assert(not scene.guild:save().success, "the save does not report the dropped message")
+			end
 			if open == openDriver then
 				local listener = scene.guild.onChanged:once(function() end)
 				scene.add(scene.guild, 1)

@@ -8,7 +8,7 @@ const EXPECTED = [
 	// The manual says five minutes.
 	/done after (?:6 min [3-5]|7 min [0-2])\d s\. (\d+) of \1 as promised/,
 	/ ([1-9]\d*) of \1 working, ([1-9]\d*) of \2 enough\./,
-	/\| found: User\.Id 1 in .*, UserId 1/,
+	/\| found: User\.Id 1 in Enum\.DomainType\.Experience, UserId 1/,
 	/^the screen has all of/m,
 	/^data stores: BatonLiveCheck( CKMarkers)?$/m,
 	/All \d+ keys that it wrote are removed/,

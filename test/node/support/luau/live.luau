@@ -3,6 +3,7 @@
 local encode = import("json")
 local servers = import("servers")
 local startClient = import("replicaClient")
+local Enum = import("values/enums")
 
 local DONE = "To keep this report"
 -- What a text object of Roblox shows.
@@ -23,7 +24,7 @@ world:run(function()
 	local server = world:startServer({ isStudio = true })
 	local screen
 	local player = server:join(1)
-	player.User = { Id = 1, DomainType = { Name = "Experience", Value = 1 } }
+	player.User = { Id = 1, DomainType = Enum.DomainType.Experience }
 	player.WaitForChild = function()
 		return screen
 	end
