@@ -12,9 +12,10 @@ export function latencyOf(text: string | null): Latency {
 export interface Address {
 	readonly case: string;
 	readonly seed: number;
-	readonly speed: Speed;
+	/** Undefined leaves the speed to the case. */
+	readonly speed?: Speed;
 	readonly latency: Latency;
-	/** Mishaps as scenarios/cases/mishaps.ts reads them: `lose@21.5`. */
+	/** The added faults, as scenarios/cases/mishaps.ts reads them: `lose@21.5`. */
 	readonly mishaps: ReadonlyArray<string>;
 }
 
@@ -26,13 +27,12 @@ export function isSeed(seed: number): boolean {
 /** Reads the query of an address; what is missing or means nothing gets its default. */
 export function readAddress(query: string): Address {
 	const params = new URLSearchParams(query);
-	const shown = caseOf(params.get("case"));
 	const seed = Number(params.get("seed") ?? "1");
 	const speed = Number(params.get("speed") ?? "");
 	return {
-		case: shown.id,
+		case: caseOf(params.get("case")).id,
 		seed: isSeed(seed) ? seed : 1,
-		speed: isSpeed(speed) ? speed : shown.speed,
+		speed: isSpeed(speed) ? speed : undefined,
 		latency: latencyOf(params.get("latency")),
 		mishaps: (params.get("mishaps") ?? "").split(",").filter((mishap) => mishap !== ""),
 	};
@@ -40,7 +40,17 @@ export function readAddress(query: string): Address {
 
 /** The query that {@link readAddress} reads back. */
 export function writeAddress({ case: id, seed, speed, latency, mishaps }: Address): string {
-	const params = [`case=${id}`, `seed=${seed}`, `speed=${speed}`, `latency=${latency}`];
+	const params = [`case=${id}`, `seed=${seed}`, `latency=${latency}`];
+	if (speed !== undefined) params.push(`speed=${speed}`);
 	if (mishaps.length > 0) params.push(`mishaps=${mishaps.map((mishap) => encodeURIComponent(mishap)).join(",")}`);
 	return `?${params.join("&")}`;
+}
+
+/**
+ * Adds a fault at the next millisecond after `at`, so that all that is shown has happened before it. Drops the later
+ * faults, whose moments belonged to another course of events.
+ */
+export function withMishap(mishaps: ReadonlyArray<string>, fault: string, at: number): Array<string> {
+	const from = (Math.floor(at * 1000 + 1e-6) + 1) / 1000;
+	return [...mishaps.filter((mishap) => Number(mishap.split("@")[1]) < from), `${fault}@${from.toFixed(3)}`];
 }

@@ -5,7 +5,7 @@ export const meanings = {
 	unsaved:
 		"The players' changes since their last saves. Each server writes them here every 3 seconds, so that they survive a crash.",
 	JobId: "The first characters of the server's JobId.",
-	record: "A saved record: the name of the DataStore, then the player's key.",
+	record: "What the DataStore holds under one key.",
 	journal:
 		"A trade's journal says who gets what, and whether the trade is committed. After a crash, the next server reads it and finishes the trade.",
 	marker: "Commits a transaction. Without it, none of the transaction's records changes.",
@@ -29,8 +29,6 @@ export const meanings = {
 	decided: "Whether the transaction committed.",
 	services: "The latency of Roblox's services: as in Studio, as on Roblox's servers, or almost none.",
 	run: "Waiting times differ from run to run. The same number always shows the same run.",
-	lost: "What the player did right before the crash, and has to do again.",
-	trace: "A hash of everything that happened in this run. Runs with the same hash were identical.",
 } as const;
 
 export type Meaning = keyof typeof meanings;

@@ -20,6 +20,8 @@ export class Scheduler {
 	public now = 0;
 	/** How many events have run. */
 	public steps = 0;
+	/** Called after each step, to observe the world. It must not yield or change anything. */
+	public afterStep?: () => void;
 	/** How many nested deferred calls of scripts have led to the code that runs. */
 	private depth = 0;
 	private readonly heap = new Array<ScheduledEvent>();
@@ -73,6 +75,7 @@ export class Scheduler {
 		// Code that runs between two steps, as a game's spec does, may have deferred something.
 		if (this.deferred.size() > 0) {
 			this.settle();
+			this.afterStep?.();
 			return true;
 		}
 		for (;;) {
@@ -90,6 +93,7 @@ export class Scheduler {
 				this.steps += 1;
 				action();
 				this.settle();
+				this.afterStep?.();
 				return true;
 			}
 		}

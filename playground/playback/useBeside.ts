@@ -1,10 +1,10 @@
 import { useEffect, useState } from "preact/hooks";
-import type { Beside } from "../../scenarios/results/case.ts";
+import type { Beside } from "../../scenarios/results/account.ts";
 import type { Address } from "../address.ts";
 import type { RecordRequest, WorkerMessage } from "../worker/messages.ts";
 import { startWorker } from "../worker/startWorker.ts";
 
-/** How the case of an address goes with each library, one after the other as they are played. */
+/** How the case of an address goes with each other library, one after the other as they are played. */
 export interface PlayedBeside {
 	readonly played: ReadonlyArray<Beside>;
 	readonly problem?: string;
@@ -12,7 +12,7 @@ export interface PlayedBeside {
 
 const NOTHING: PlayedBeside = { played: [] };
 
-/** Plays a case with every library, in a worker of its own: what the page shows need not wait for that. */
+/** Plays a case with the other libraries, in a worker of its own: what the page shows need not wait for that. */
 export function useBeside({ case: id, seed, latency, mishaps }: Address): PlayedBeside {
 	const [beside, setBeside] = useState(NOTHING);
 	const faults = mishaps.join(",");

@@ -1,6 +1,4 @@
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
-import type { Range } from "../scene/range.ts";
-import type { Speed } from "./speeds.ts";
 
 export interface Playback {
 	/** The virtual second that is shown. */
@@ -8,17 +6,18 @@ export interface Playback {
 	readonly isPlaying: boolean;
 	readonly play: () => void;
 	readonly pause: () => void;
-	/** Shows another moment; within the range. */
+	/** Shows another moment. */
 	readonly seek: (at: number) => void;
 	/** Goes to the next moment at which something happens, or the one before, and pauses. */
 	readonly step: (direction: 1 | -1) => void;
 }
 
 export interface PlaybackOptions {
-	readonly range: Range;
+	/** The last virtual second. The first is 0. */
+	readonly end: number;
 	/** Sorted virtual seconds at which a step stops. */
 	readonly stops: ReadonlyArray<number>;
-	readonly speed: Speed;
+	readonly speedAt: (at: number) => number;
 	/** For viewers who want little motion: the picture changes four times a second. */
 	readonly isCalm: boolean;
 }
@@ -28,17 +27,17 @@ const CALM_MILLISECONDS = 250;
 const LONGEST_FRAME_MILLISECONDS = 1000;
 
 /** Plays a range of virtual time back. */
-export function usePlayback({ range, stops, speed, isCalm }: PlaybackOptions): Playback {
-	const [at, setAt] = useState(range.start);
+export function usePlayback({ end, stops, speedAt, isCalm }: PlaybackOptions): Playback {
+	const [at, setAt] = useState(0);
 	const [isPlaying, setPlaying] = useState(false);
 	const now = useRef(at);
 
 	const seek = useCallback(
 		(to: number) => {
-			now.current = Math.min(range.end, Math.max(range.start, to));
+			now.current = Math.min(end, Math.max(0, to));
 			setAt(now.current);
 		},
-		[range],
+		[end],
 	);
 
 	useEffect(() => {
@@ -50,19 +49,19 @@ export function usePlayback({ range, stops, speed, isCalm }: PlaybackOptions): P
 			const passed = time - last;
 			if (passed <= 0 || (isCalm && passed < CALM_MILLISECONDS)) return;
 			last = time;
-			seek(now.current + (Math.min(passed, LONGEST_FRAME_MILLISECONDS) / 1000) * speed);
-			if (now.current >= range.end) setPlaying(false);
+			seek(now.current + (Math.min(passed, LONGEST_FRAME_MILLISECONDS) / 1000) * speedAt(now.current));
+			if (now.current >= end) setPlaying(false);
 		};
 		frame = requestAnimationFrame(tick);
 		return () => {
 			cancelAnimationFrame(frame);
 		};
-	}, [isPlaying, range, speed, isCalm, seek]);
+	}, [isPlaying, end, speedAt, isCalm, seek]);
 
 	const play = useCallback(() => {
-		if (now.current >= range.end) seek(range.start);
+		if (now.current >= end) seek(0);
 		setPlaying(true);
-	}, [range, seek]);
+	}, [end, seek]);
 	const pause = useCallback(() => {
 		setPlaying(false);
 	}, []);
@@ -77,5 +76,6 @@ export function usePlayback({ range, stops, speed, isCalm }: PlaybackOptions): P
 		},
 		[stops, seek],
 	);
-	return { at, isPlaying, play, pause, seek, step };
+	// Without one of its faults, a case may end earlier.
+	return { at: Math.min(at, end), isPlaying, play, pause, seek, step };
 }

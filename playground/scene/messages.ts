@@ -19,14 +19,15 @@ interface Wire {
 /** What a published message says to its receiver. */
 export function saidIn(recording: Recording, call: RecordedCall, receiver: string): Said {
 	if (call.message === undefined) return { text: `sends ${receiver} a message`, label: "message" };
-	const { T, K = "a key", R } = JSON.parse(call.message) as Wire;
-	if (T === "Q") return { text: `asks ${receiver} to release ${K}`, label: "release it?" };
-	if (T === "M" && R !== undefined) return { text: `asks ${receiver} to save ${K}`, label: "save it?" };
-	if (T === "M") return { text: `tells ${receiver} to look at ${K}`, label: "look!" };
+	const { T, K = "", R } = JSON.parse(call.message) as Wire;
+	const record = `${K}'s record`;
+	if (T === "Q") return { text: `asks ${receiver} to release ${record}`, label: "release it?" };
+	if (T === "M" && R !== undefined) return { text: `asks ${receiver} to save ${record}`, label: "save it?" };
+	if (T === "M") return { text: `tells ${receiver} to look at ${record}`, label: "look!" };
 	if (hasAskedToSave(recording, call, receiver, K)) {
-		return { text: `tells ${receiver} that ${K} is saved`, label: "it is saved" };
+		return { text: `tells ${receiver} that ${record} is saved`, label: "it is saved" };
 	}
-	return { text: `tells ${receiver} that ${K} is free`, label: "it is free" };
+	return { text: `tells ${receiver} that ${record} is free`, label: "it is free" };
 }
 
 /** One kind of reply answers both questions: what the receiver has asked last tells which of them. */

@@ -1,6 +1,7 @@
 import type { RecordedCall, Recording } from "../../scenarios/results/recording.ts";
+import { named } from "../names.ts";
 import { saidIn } from "./messages.ts";
-import type { Range } from "./range.ts";
+import { titleOf } from "./records.ts";
 import { ROSTER } from "./tails.ts";
 
 /** One line of what happened. */
@@ -16,25 +17,39 @@ export interface Moment {
 	readonly isBeat: boolean;
 }
 
-/** What happened in the range, in the order of time. */
-export function momentsOf(recording: Recording, { start, end }: Range): Array<Moment> {
+/** The seconds that playback goes on after the last thing that the page tells of. */
+const TAIL_SECONDS = 0.5;
+
+/** Returns the virtual second at which playback ends. The saves that only confirm the outcome come after it. */
+export function endOf({ account, mishaps, scriptEndsAt, endsAt }: Recording): number {
+	const changes = [...account.players.flatMap(({ history }) => history.slice(-1)), ...mishaps];
+	return Math.min(endsAt, Math.max(scriptEndsAt, ...changes.map(({ at }) => at)) + TAIL_SECONDS);
+}
+
+/** What happened until `end`, in the order of time. */
+export function momentsOf(recording: Recording, end: number): Array<Moment> {
 	const moments: Array<Moment> = [];
 	for (const [index, { at, server, text }] of recording.events.entries()) {
 		const tone = /^(crash|kick|warn)|refused/.test(text) ? "bad" : "event";
-		moments.push({ id: `e${index}`, at, server, text: sentence(text), answer: "", tone, isBeat: false });
+		moments.push({ id: `e${index}`, at, server, text: sentence(recording, text), answer: "", tone, isBeat: false });
 	}
 	for (const call of recording.calls) moments.push(ofCall(recording, call));
-	return moments.filter(({ at }) => at >= start && at <= end).sort((a, b) => a.at - b.at);
+	return moments
+		.filter(({ at }) => at >= 0 && at <= end)
+		.map((each) => ({ ...each, server: named(each.server.replace("cloud", "Roblox")), text: named(each.text) }))
+		.sort((a, b) => a.at - b.at);
 }
 
 /** A server's event as a sentence about it. */
-function sentence(text: string): string {
+function sentence({ servers }: Recording, text: string): string {
 	const words: Record<string, string> = { start: "starts", crash: "crashes", closed: "has closed" };
 	return (words[text] ?? text)
 		.replace(/^join (\d+)$/, "Player $1 joins")
 		.replace(/^leave (\d+)$/, "Player $1 leaves")
 		.replace(/^kick (\d+)/, "Player $1 is kicked")
-		.replace(/^warn /, "warns: ");
+		.replace(/^shutdown .*/, "begins to shut down")
+		.replace(/server ([0-9a-f-]{36})/g, (all, id) => servers.find(({ jobId }) => jobId === id)?.name ?? all)
+		.replace(/^warn (Baton: )?/, "warns: ");
 }
 
 function ofCall(recording: Recording, call: RecordedCall): Moment {
@@ -70,41 +85,40 @@ function deed(recording: Recording, call: RecordedCall): string {
 			? "receives a message"
 			: `hears: ${published.server} ${saidIn(recording, published, owner).text}`;
 	}
-	return `${op} ${store}${key !== undefined ? `/${key}` : ""}`;
+	if (service === "MemoryStore") return "checks or leaves a request for a lock";
+	const verbs: Record<string, string> = { GetAsync: "reads", UpdateAsync: "updates", RemoveAsync: "removes" };
+	return `${verbs[op] ?? op} ${key === undefined ? store : titleOf(store, key)}`;
 }
 
 function answerOf({
 	service,
 	outcome,
 	wrote,
-	fault,
-	failure,
 	appliedAt,
 	answeredAt,
 	at,
 }: RecordedCall): Pick<Moment, "answer" | "tone"> {
-	const why = fault !== undefined ? ` (${fault})` : "";
 	const after = answeredAt !== undefined && answeredAt > at ? ` after ${(answeredAt - at).toFixed(2)} s` : "";
 	if (outcome === "failed") {
-		const lost = wrote ? "stored, but the response is lost" : (failure ?? "lost");
-		return { answer: `${lost}${why}`, tone: "bad" };
+		return { answer: wrote ? "stored, but the response is lost" : "fails", tone: "bad" };
 	}
+	if (outcome === "cached") return { answer: "from the cache", tone: "good" };
 	if (outcome === "cancelled") return { answer: `wrote nothing${after}`, tone: "warn" };
 	if (outcome === "pending") {
-		return { answer: `${appliedAt !== undefined ? "stored, " : ""}no response by the end${why}`, tone: "warn" };
+		return { answer: `${appliedAt !== undefined ? "stored, " : ""}no response by the end`, tone: "warn" };
 	}
 	const done = service === "DataStore" ? (wrote ? "stored" : "read") : service === "Messaging" ? "" : "ok";
-	return { answer: `${done}${after}${why}`.trim(), tone: "good" };
+	return { answer: `${done}${after}`.trim(), tone: "good" };
 }
 
-/** The virtual seconds at which a step stops: every start, change and answer of the range, without the dull beats. */
-export function stopsOf(recording: Recording, { start, end }: Range): Array<number> {
-	const stops = new Set<number>([start, end]);
+/** The virtual seconds at which a step stops: every start, change and answer until `end`, without the dull beats. */
+export function stopsOf(recording: Recording, end: number): Array<number> {
+	const stops = new Set<number>([0, end]);
 	for (const { at } of recording.events) stops.add(at);
 	for (const call of recording.calls) {
 		if (ofCall(recording, call).isBeat) continue;
 		for (const at of [call.at, call.appliedAt, call.answeredAt]) if (at !== undefined) stops.add(at);
 	}
 	for (const { at } of recording.mishaps) stops.add(at);
-	return [...stops].filter((at) => at >= start && at <= end).sort((a, b) => a - b);
+	return [...stops].filter((at) => at >= 0 && at <= end).sort((a, b) => a - b);
 }

@@ -1,5 +1,5 @@
 import type { Recording, StoredChange } from "../../scenarios/results/recording.ts";
-import type { Range } from "./range.ts";
+import { named } from "../names.ts";
 import { partsOf } from "./requests.ts";
 import { shortId } from "./servers.ts";
 
@@ -50,7 +50,7 @@ interface Stored {
 }
 
 /** Only tells the data store's time. */
-const CLOCK_PREFIX = "CKProbe_clock";
+export const CLOCK_PREFIX = "CKProbe_clock";
 const JOURNAL_PREFIX = "CKTxn_";
 const KINDS: Readonly<Record<string, RecordView["kind"]>> = { CKMarkers: "marker", CKStock: "shard" };
 
@@ -59,8 +59,8 @@ export function recordAnchor(store: string, key: string): string {
 	return `record:${store}/${key}`;
 }
 
-/** The changes of each key that plays a part in the range, in the order of the first ones. */
-export function recordsIn({ changes, calls }: Recording, { start }: Range): Array<ReadonlyArray<StoredChange>> {
+/** The changes of each key that is used after the opening frame, in the order of the first ones. */
+export function recordsIn({ changes, calls }: Recording): Array<ReadonlyArray<StoredChange>> {
 	const keys = new Map<string, Array<StoredChange>>();
 	for (const change of changes) {
 		if (change.key.startsWith(CLOCK_PREFIX)) continue;
@@ -71,9 +71,25 @@ export function recordsIn({ changes, calls }: Recording, { start }: Range): Arra
 	}
 	const met = new Set<string>();
 	for (const { at, service, store, key } of calls) {
-		if (service === "DataStore" && at >= start) met.add(recordAnchor(store ?? "", key ?? ""));
+		if (service === "DataStore" && at >= 0) met.add(recordAnchor(store ?? "", key ?? ""));
 	}
 	return [...keys].filter(([anchor]) => met.has(anchor)).map(([, known]) => known);
+}
+
+function kindOf(store: string, key: string): RecordView["kind"] {
+	return KINDS[store] ?? (key.startsWith(JOURNAL_PREFIX) ? "journal" : "record");
+}
+
+/** Returns the page's name for a key. */
+export function titleOf(store: string, key: string): string {
+	if (key.startsWith(CLOCK_PREFIX)) return "the DataStore's clock";
+	const titles = {
+		record: store === "Guilds" ? "the guild's record" : `${named(key)}'s record`,
+		journal: "the trade's journal",
+		marker: "the transaction's decision",
+		shard: "the stock of swords",
+	};
+	return titles[kindOf(store, key)];
 }
 
 /** What a key holds at `at`. `nameOf` names the server of a JobId. */
@@ -85,16 +101,10 @@ export function recordAt(
 	const { store, key } = changes[0]!;
 	let last: StoredChange | undefined;
 	for (const change of changes) if (change.at <= at) last = change;
-	const kind = KINDS[store] ?? (key.startsWith(JOURNAL_PREFIX) ? "journal" : "record");
-	const titles = {
-		record: `${store} / ${key}`,
-		journal: `Trade journal ${shortId(key.slice(JOURNAL_PREFIX.length))}`,
-		marker: `Transaction decision ${shortId(key)}`,
-		shard: `Stock ${key.replace(/\/(\d+)$/, ", shard $1")}`,
-	};
+	const kind = kindOf(store, key);
 	return {
 		anchor: recordAnchor(store, key),
-		title: titles[kind],
+		title: titleOf(store, key),
 		kind,
 		fields: last?.value === undefined ? [] : fieldsOf(last.value, kind, nameOf),
 		changedAt: last?.at ?? -Infinity,

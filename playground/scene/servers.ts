@@ -5,7 +5,7 @@ export interface ServerView {
 	readonly name: string;
 	/** The first digits of its JobId. */
 	readonly id: string;
-	readonly state: "not yet" | "alive" | "crashed" | "closed";
+	readonly state: "running" | "crashed" | "closed";
 }
 
 /** A server's beat in MemoryStore at one moment. */
@@ -22,30 +22,18 @@ export function shortId(guid: string): string {
 	return guid.slice(0, 8).toLowerCase();
 }
 
-/** The servers at `at`, in the order of their start. */
-export function serversAt({ servers, events }: Recording, at: number): Array<ServerView> {
-	return servers.map(({ name, jobId, startedAt }) => {
-		const ended = events.find(
-			(event) => event.at <= at && event.server === name && (event.text === "crash" || event.text === "closed"),
-		);
-		const isThere = startedAt <= at;
-		const state =
-			ended !== undefined ? (ended.text === "crash" ? "crashed" : "closed") : isThere ? "alive" : "not yet";
-		return { name, id: shortId(jobId), state };
-	});
-}
+/** More servers than this leave the stage once they have ended. */
+const PLACES = 3;
 
-/**
- * The servers for the stage's two places: the first two, until both have ended and another runs. A server keeps its
- * place, which is the left one for every second server.
- */
-export function onStage(servers: ReadonlyArray<ServerView>): Array<ServerView> {
-	const places = servers.slice(0, 2);
-	for (const [index, server] of servers.entries()) {
-		const haveEnded = places.every(({ state }) => state === "crashed" || state === "closed");
-		if (index >= 2 && haveEnded && server.state !== "not yet") places[index % 2] = server;
-	}
-	return places;
+/** The servers on the stage at `at`, in the order of their start. */
+export function serversAt({ servers, events }: Recording, at: number): Array<ServerView> {
+	const started = servers.filter(({ startedAt }) => startedAt <= at);
+	const views = started.map(({ name, jobId }): ServerView => {
+		const has = (text: string): boolean =>
+			events.some((event) => event.at <= at && event.server === name && event.text === text);
+		return { name, id: shortId(jobId), state: has("crash") ? "crashed" : has("closed") ? "closed" : "running" };
+	});
+	return views.filter(({ state }, index) => state === "running" || index >= views.length - PLACES);
 }
 
 /** The servers' beats at `at`. */

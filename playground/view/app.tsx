@@ -1,4 +1,6 @@
-import { useCallback, useEffect, useMemo, useState } from "preact/hooks";
+import lapis from "@rbxts/lapis/package.json";
+import profileStore from "@rbxts/profile-store/package.json";
+import { useCallback, useEffect, useState } from "preact/hooks";
 import { type Address, readAddress, writeAddress } from "../address.ts";
 import { useRecording } from "../playback/useRecording.ts";
 import { CaseList } from "./caseList.tsx";
@@ -16,20 +18,21 @@ export function App() {
 	useEffect(() => {
 		history.replaceState(null, "", writeAddress(address));
 	}, [address]);
-	const played = useRecording(address);
-	const info = useMemo(() => played.cases.find(({ id }) => id === address.case), [played.cases, address.case]);
+	const { last, isBusy, problem } = useRecording(address);
+	const details = useState(false);
 
 	return (
 		<>
-			<header class="top">
-				<h1>Crash a server, and see what the player keeps</h1>
-				{IS_ON_SITE && <a href="../getting-started.html">Back to the manual</a>}
+			<header>
+				<h1>Crash a server yourself</h1>
+				{IS_ON_SITE && <a href="../index.html">Baton's manual</a>}
+				<p class="quiet">See what a player keeps with Baton, and with other DataStore libraries.</p>
 			</header>
 			<main>
 				<CaseList address={address} onChange={change} />
-				{played.problem !== undefined && (
+				{problem !== undefined && (
 					<p class="problem" role="alert">
-						{played.problem}{" "}
+						{problem}{" "}
 						{address.mishaps.length > 0 && (
 							<button
 								type="button"
@@ -42,22 +45,17 @@ export function App() {
 						)}
 					</p>
 				)}
-				{played.recording !== undefined &&
-				played.plain !== undefined &&
-				info !== undefined &&
-				played.of !== undefined ? (
+				{last !== undefined ? (
 					<Show
-						key={`${played.of.case} ${played.of.seed} ${played.of.latency}`}
-						recording={played.recording}
-						plain={played.plain}
-						of={played.of}
-						info={info}
+						key={`${last.of.case} ${last.of.seed} ${last.of.latency}`}
+						{...last}
 						address={address}
-						isBusy={played.isBusy}
+						isBusy={isBusy}
+						details={details}
 						onChange={change}
 					/>
 				) : (
-					played.problem === undefined && (
+					problem === undefined && (
 						<p class="loading" role="status">
 							Starting the servers…
 						</p>
@@ -65,7 +63,8 @@ export function App() {
 				)}
 			</main>
 			<footer class="quiet">
-				This is not a recording. Your browser runs Baton itself, on emulated Roblox servers and DataStores.
+				This is not a video: your browser runs Baton itself, on emulated Roblox servers and DataStores.
+				ProfileStore {profileStore.version} and Lapis {lapis.version} run unchanged, and get the same faults.
 				{!IS_ON_SITE && " To read the manual, run npm run docs -- --serve."}
 			</footer>
 		</>

@@ -1,5 +1,5 @@
 import type { Address } from "../address.ts";
-import { caseOf, groups } from "../cases.ts";
+import { groups } from "../cases.ts";
 
 interface Props {
 	readonly address: Address;
@@ -9,26 +9,23 @@ interface Props {
 /** Chooses the case. */
 export function CaseList({ address, onChange }: Props) {
 	return (
-		<div class="cases">
-			<label for="case">Case</label>
-			<select
-				id="case"
-				value={address.case}
-				onChange={({ currentTarget }) => {
-					const { id, speed } = caseOf(currentTarget.value);
-					onChange({ case: id, speed, mishaps: [] });
-				}}
-			>
-				{groups.map((group) => (
-					<optgroup key={group.title} label={group.title}>
-						{group.cases.map(({ id, name }) => (
-							<option key={id} value={id}>
-								{name}
-							</option>
-						))}
-					</optgroup>
-				))}
-			</select>
-		</div>
+		<select
+			id="case"
+			aria-label="Case"
+			value={address.case}
+			onChange={({ currentTarget }) => {
+				onChange({ case: currentTarget.value, mishaps: [] });
+			}}
+		>
+			{groups.map((group) => (
+				<optgroup key={group.title} label={group.title}>
+					{group.cases.map(({ id, name }) => (
+						<option key={id} value={id}>
+							{name}
+						</option>
+					))}
+				</optgroup>
+			))}
+		</select>
 	);
 }

@@ -5,21 +5,15 @@ import { Word } from "./word.tsx";
 
 interface Props {
 	readonly playback: Playback;
-	readonly at: number;
 	readonly address: Address;
-	readonly onRestart: () => void;
 	readonly onChange: (next: Partial<Address>) => void;
 }
 
-/** Playing, speed, latency, and which run is shown. */
-export function Controls({ playback, at, address, onRestart, onChange }: Props) {
-	const { isPlaying, play, pause, step } = playback;
+/** Stepping, speed, latency, and which run is shown. */
+export function Controls({ playback: { step }, address, onChange }: Props) {
 	return (
-		<>
-			<div class="bar">
-				<button type="button" class="main" onClick={isPlaying ? pause : play}>
-					{isPlaying ? "Pause" : "Play"}
-				</button>
+		<div class="options">
+			<div class="buttons">
 				<button
 					type="button"
 					aria-label="Step back"
@@ -27,7 +21,7 @@ export function Controls({ playback, at, address, onRestart, onChange }: Props) 
 						step(-1);
 					}}
 				>
-					‹<span class="word"> Step</span>
+					‹ Step
 				</button>
 				<button
 					type="button"
@@ -36,67 +30,59 @@ export function Controls({ playback, at, address, onRestart, onChange }: Props) 
 						step(1);
 					}}
 				>
-					<span class="word">Step </span>›
+					Step ›
 				</button>
-				<button type="button" onClick={onRestart}>
-					Start over
-				</button>
-				<output class="clock" aria-label="Virtual time">
-					{at.toFixed(2)} s
-				</output>
 			</div>
-			<div class="options">
-				<fieldset class="speeds">
-					<legend>Speed</legend>
+			<label class="option">
+				Speed
+				<select
+					id="speed"
+					value={address.speed ?? ""}
+					onChange={({ currentTarget }) => {
+						onChange({ speed: speeds.find((speed) => `${speed}` === currentTarget.value) });
+					}}
+				>
+					<option value="">automatic</option>
 					{speeds.map((speed) => (
-						<label key={speed}>
-							<input
-								type="radio"
-								name="speed"
-								value={speed}
-								checked={address.speed === speed}
-								onChange={() => {
-									onChange({ speed });
-								}}
-							/>
-							<span>{speed === 0.25 ? "¼" : speed}×</span>
-						</label>
+						<option key={speed} value={speed}>
+							{speed}×
+						</option>
 					))}
-				</fieldset>
-				<div class="option">
-					<Word of="services">Services</Word>
-					<select
-						id="latency"
-						aria-label="Services"
-						value={address.latency}
-						onChange={({ currentTarget }) => {
-							onChange({ latency: latencyOf(currentTarget.value), mishaps: [] });
-						}}
-					>
-						<option value="live">as in Studio</option>
-						<option value="near">as on a server</option>
-						<option value="fast">quick</option>
-					</select>
-				</div>
-				<div class="option">
-					<Word of="run">Run</Word>
-					<input
-						id="seed"
-						aria-label="Run"
-						type="number"
-						min={0}
-						step={1}
-						inputMode="numeric"
-						value={address.seed}
-						onChange={({ currentTarget }) => {
-							const seed = Number(currentTarget.value);
-							if (currentTarget.value !== "" && isSeed(seed)) onChange({ seed, mishaps: [] });
-							else currentTarget.value = String(address.seed);
-						}}
-					/>
-				</div>
-				<p class="quiet keys">Keys: space plays, ← and → step, Home starts over.</p>
+				</select>
+			</label>
+			<div class="option">
+				<Word of="services">Services</Word>
+				<select
+					id="latency"
+					aria-label="Services"
+					value={address.latency}
+					onChange={({ currentTarget }) => {
+						onChange({ latency: latencyOf(currentTarget.value), mishaps: [] });
+					}}
+				>
+					<option value="live">as in Studio</option>
+					<option value="near">as on a server</option>
+					<option value="fast">quick</option>
+				</select>
 			</div>
-		</>
+			<div class="option">
+				<Word of="run">Run</Word>
+				<input
+					id="seed"
+					aria-label="Run"
+					type="number"
+					min={0}
+					step={1}
+					inputMode="numeric"
+					value={address.seed}
+					onChange={({ currentTarget }) => {
+						const seed = Number(currentTarget.value);
+						if (currentTarget.value !== "" && isSeed(seed)) onChange({ seed, mishaps: [] });
+						else currentTarget.value = String(address.seed);
+					}}
+				/>
+			</div>
+			<p class="quiet keys">Keys: space plays, ← and → step, Home starts over.</p>
+		</div>
 	);
 }

@@ -1,14 +1,17 @@
-import { useEffect, useRef, useState } from "preact/hooks";
-import type { Moment } from "../scene/moments.ts";
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { Recording } from "../../scenarios/results/recording.ts";
+import { momentsOf } from "../scene/moments.ts";
 
 interface Props {
-	readonly moments: ReadonlyArray<Moment>;
+	readonly recording: Recording;
+	readonly end: number;
 	readonly at: number;
 	readonly onSeek: (at: number) => void;
 }
 
 /** Everything that happened, as a list that follows the time; a click goes there. */
-export function Events({ moments, at, onSeek }: Props) {
+export function Events({ recording, end, at, onSeek }: Props) {
+	const moments = useMemo(() => momentsOf(recording, end), [recording, end]);
 	const [withBeats, setWithBeats] = useState(false);
 	const list = useRef<HTMLOListElement>(null);
 	const shown = withBeats ? moments : moments.filter(({ isBeat }) => !isBeat);

@@ -1,70 +1,62 @@
-import type { Recording, ThrownMishap } from "../../scenarios/results/recording.ts";
-import type { Address } from "../address.ts";
-import { serversAt } from "../scene/servers.ts";
+import type { ThrownMishap } from "../../scenarios/results/recording.ts";
+import { named } from "../names.ts";
+import type { ServerView } from "../scene/servers.ts";
 
 interface Props {
-	readonly recording: Recording;
-	readonly at: number;
-	readonly address: Address;
-	readonly onChange: (next: Partial<Address>) => void;
+	readonly thrown: ReadonlyArray<ThrownMishap>;
+	readonly servers: ReadonlyArray<ServerView>;
+	readonly onAdd: (fault: string) => void;
+	readonly onRemove: (index: number) => void;
 }
 
-const WORDS: Record<ThrownMishap["kind"], string> = {
-	lose: "a message is lost",
-	fail: "a write fails",
-	silence: "'s heartbeats stop for 30 s",
-	crash: " crashes",
-};
-
-/** Faults thrown in by hand at the moment that is shown; the case is played again with them. */
-export function Mishaps({ recording, at, address, onChange }: Props) {
-	const alive = serversAt(recording, at).filter(({ state }) => state === "alive");
-	const throwIn = (what: string): void => {
-		// Rounded up, so that all that is shown has happened before the fault.
-		const from = (Math.ceil(at * 1000) / 1000).toFixed(3);
-		// The wait after a crash would take most of a minute in slow motion.
-		const speed = what.startsWith("crash") && address.speed < 1 ? 1 : address.speed;
-		onChange({ mishaps: [...address.mishaps, `${what}@${from}`], speed });
+function labelOf(kind: ThrownMishap["kind"], server = ""): string {
+	const labels = {
+		lose: "Lose the next message",
+		fail: "Fail the next write",
+		silence: `Stop the heartbeats of ${server} for 30 s`,
+		crash: `Crash ${server}`,
 	};
-	const button = (what: string, text: string) => (
+	return named(labels[kind]);
+}
+
+/** The faults other than a crash, and a list of those that the visitor has added. */
+export function Mishaps({ thrown, servers, onAdd, onRemove }: Props) {
+	const button = (kind: ThrownMishap["kind"], server?: string) => (
 		<button
-			key={what}
+			key={`${kind} ${server}`}
 			type="button"
-			onClick={() => {
-				throwIn(what);
+			onClick={({ detail }) => {
+				if (detail < 2) onAdd(server === undefined ? kind : `${kind}.${server}`);
 			}}
 		>
-			{text}
+			{labelOf(kind, server)}
 		</button>
 	);
 	return (
-		<section class="mishaps" aria-label="Inject faults">
-			<h2>Inject a fault now</h2>
+		<section class="mishaps" aria-label="Other faults">
+			<h2>Other faults</h2>
 			<div class="buttons">
-				{button("lose", "Lose the next message")}
-				{button("fail", "Fail the next write")}
-				{alive.map(({ name }) => button(`silence.${name}`, `Stop the heartbeats of ${name}`))}
-				{alive.map(({ name }) => button(`crash.${name}`, `Crash ${name}`))}
+				{button("lose")}
+				{button("fail")}
+				{servers.filter(({ state }) => state === "running").map(({ name }) => button("silence", name))}
 			</div>
-			{recording.mishaps.length > 0 && (
-				<ul>
-					{recording.mishaps.map(({ kind, server = "", at: from, hits }, index) => (
-						<li key={index}>
-							From {from.toFixed(2)} s: {server}
-							{WORDS[kind]} {hits === 0 && <span class="quiet">(nothing to hit) </span>}
-							<button
-								type="button"
-								class="small"
-								onClick={() => {
-									onChange({ mishaps: address.mishaps.filter((_, other) => other !== index) });
-								}}
-							>
-								Remove it
-							</button>
-						</li>
-					))}
-				</ul>
-			)}
+			<ul>
+				{thrown.map(({ kind, server, at, hits }, index) => (
+					<li key={index}>
+						At {at.toFixed(2)} s: {labelOf(kind, server)}{" "}
+						{hits === 0 && <span class="quiet">(it had no effect) </span>}
+						<button
+							type="button"
+							class="small"
+							onClick={() => {
+								onRemove(index);
+							}}
+						>
+							Remove it
+						</button>
+					</li>
+				))}
+			</ul>
 		</section>
 	);
 }

@@ -1,3 +1,4 @@
+import { named } from "../names.ts";
 import type { RecordView } from "../scene/records.ts";
 import { isMeaning } from "../words.ts";
 import { Word } from "./word.tsx";
@@ -23,8 +24,8 @@ export function RecordCard({ record, at }: { readonly record: RecordView; readon
 				<dl>
 					{fields.map(({ name, text, tone = "" }) => (
 						<div key={name}>
-							<dt>{isMeaning(name) ? <Word of={name}>{name}</Word> : name}</dt>
-							<dd class={tone}>{text}</dd>
+							<dt>{isMeaning(name) ? <Word of={name}>{name}</Word> : named(name)}</dt>
+							<dd class={tone}>{named(text)}</dd>
 						</div>
 					))}
 				</dl>

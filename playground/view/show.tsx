@@ -1,86 +1,124 @@
-import { useCallback, useEffect, useMemo } from "preact/hooks";
-import type { CaseInfo } from "../../scenarios/results/case.ts";
+import { useCallback, useEffect, useMemo, useRef } from "preact/hooks";
 import type { Recording } from "../../scenarios/results/recording.ts";
-import { traceHash } from "../../scenarios/results/traceHash.ts";
-import type { Address } from "../address.ts";
+import { type Address, withMishap } from "../address.ts";
 import { caseOf } from "../cases.ts";
+import { named } from "../names.ts";
 import { useKeys } from "../playback/useKeys.ts";
 import { useMedia } from "../playback/useMedia.ts";
 import { usePlayback } from "../playback/usePlayback.ts";
-import { momentsOf, stopsOf } from "../scene/moments.ts";
-import { rangeOf } from "../scene/range.ts";
-import { Beside } from "./beside.tsx";
+import { endOf, stopsOf } from "../scene/moments.ts";
+import { serversAt } from "../scene/servers.ts";
 import { Controls } from "./controls.tsx";
 import { Events } from "./events.tsx";
-import { Figures } from "./figures.tsx";
+import { Insides } from "./insides.tsx";
 import { Mishaps } from "./mishaps.tsx";
+import { Outcome } from "./outcome.tsx";
 import { Stage } from "./stage.tsx";
 import { Timeline } from "./timeline.tsx";
-import { Verdict } from "./verdict.tsx";
+
+/** The speed after a crash, unless the visitor has chosen one. Its wait would take a minute in slow motion. */
+const AFTER_CRASH_SPEED = 4;
 
 interface Props {
 	readonly recording: Recording;
-	/** The same case without added faults. */
-	readonly plain: Recording;
-	readonly info: CaseInfo;
 	/** What it is a recording of, which lags behind the address while another is made. */
 	readonly of: Address;
 	readonly address: Address;
 	/** Another recording is on its way. */
 	readonly isBusy: boolean;
+	/** Whether the details are open. That outlasts a change of the case. */
+	readonly details: readonly [isOpen: boolean, setOpen: (isOpen: boolean) => void];
 	readonly onChange: (next: Partial<Address>) => void;
 }
 
 /** A recorded case, played back. */
-export function Show({ recording, plain, info, of, address, isBusy, onChange }: Props) {
-	const { lead, isCompared } = caseOf(info.id);
-	const range = useMemo(() => rangeOf(recording, plain, lead), [recording, plain, lead]);
-	const stops = useMemo(() => stopsOf(recording, range), [recording, range]);
-	const moments = useMemo(() => momentsOf(recording, range), [recording, range]);
-	// Long work, and this runs at every frame.
-	const trace = useMemo(() => traceHash(recording.timeline), [recording]);
+export function Show({ recording, of, address, isBusy, details: [isOpen, setOpen], onChange }: Props) {
+	const { danger, speed } = caseOf(of.case);
+	const end = useMemo(() => endOf(recording), [recording]);
+	const stops = useMemo(() => stopsOf(recording, end), [recording, end]);
+	const crashes = useMemo(() => recording.events.filter(({ at, text }) => at > 0 && text === "crash"), [recording]);
+	const speedAt = useCallback(
+		(now: number) => address.speed ?? (now >= (crashes[0]?.at ?? end) ? AFTER_CRASH_SPEED : speed),
+		[address.speed, crashes, end, speed],
+	);
 	const isCalm = useMedia("(prefers-reduced-motion: reduce)");
-	const playback = usePlayback({ range, stops, speed: address.speed, isCalm });
-	const { at, seek } = playback;
-	// A case with another mishap may end earlier.
-	const shownAt = Math.min(range.end, Math.max(range.start, at));
+	const playback = usePlayback({ end, stops, speedAt, isCalm });
+	const { at, isPlaying, play, pause, seek } = playback;
+
+	const playsOn = useRef(false);
+	const addFault = (fault: string): void => {
+		if (isBusy) return;
+		// The old recording must not run on while the new one is made.
+		pause();
+		playsOn.current = true;
+		onChange({ mishaps: withMishap(address.mishaps, fault, at) });
+	};
 	useEffect(() => {
-		if (shownAt !== at) seek(shownAt);
-	}, [shownAt, at, seek]);
-	const restart = useCallback(() => {
-		// The case may begin later without its faults, and then the shown moment follows.
-		seek(range.start);
-		onChange({ mishaps: [] });
-	}, [seek, range, onChange]);
-	// An added fault begins at the next whole millisecond. Show it at once.
-	useEffect(() => {
-		const from = recording.mishaps.at(-1)?.at ?? 0;
-		if (from > at && from - at < 0.001) seek(from);
-		// Only a new recording is a reason to move.
+		if (playsOn.current) play();
+		playsOn.current = false;
+		// Only a new recording is a reason to play.
 	}, [recording]);
+	const restart = useCallback(() => {
+		playsOn.current = false;
+		pause();
+		seek(0);
+		onChange({ mishaps: [] });
+	}, [pause, seek, onChange]);
 	useKeys(playback, restart);
 
+	const servers = serversAt(recording, at);
+	const crashed = crashes.findLast((crash) => crash.at <= at);
+	const pending = {
+		headline: crashed === undefined ? danger : named(`${crashed.server} has crashed.`),
+		details:
+			isPlaying || isBusy ? "The outcome appears here in a moment." : "Crash a server, or press Play to watch.",
+	};
 	return (
-		<div
-			class={isBusy ? "show busy" : "show"}
-			aria-busy={isBusy}
-			data-ready={!isBusy}
-			data-of={[of.case, of.seed, of.latency, ...of.mishaps].join(" ")}
-		>
-			<Verdict
-				recording={recording}
-				trace={trace}
-				info={info}
-				latency={of.latency}
-				isOver={shownAt >= range.end}
+		<div class="show" aria-busy={isBusy} data-of={[of.case, of.seed, of.latency, ...of.mishaps].join(" ")}>
+			<div class="bar">
+				<button type="button" class="main" onClick={isPlaying ? pause : play}>
+					{isPlaying ? "Pause" : "Play"}
+				</button>
+				<button type="button" onClick={restart}>
+					Start over
+				</button>
+				<span class="clock" role="timer">
+					{at.toFixed(isOpen ? 2 : 1)} s
+				</span>
+			</div>
+			<Stage
+				account={recording.account}
+				servers={servers}
+				at={at}
+				onCrash={(server) => {
+					addFault(`crash.${server}`);
+				}}
 			/>
-			<Stage recording={recording} range={range} at={shownAt} isCalm={isCalm} />
-			{isCompared === true && <Beside of={of} />}
-			<Controls playback={playback} at={shownAt} address={address} onRestart={restart} onChange={onChange} />
-			<Timeline recording={recording} range={range} at={shownAt} onSeek={seek} />
-			<Mishaps recording={recording} at={shownAt} address={address} onChange={onChange} />
-			<Events moments={moments} at={shownAt} onSeek={seek} />
-			<Figures recording={recording} trace={trace} of={of} />
+			<Outcome account={recording.account} of={of} pending={at < end || isBusy ? pending : undefined} />
+			<details
+				open={isOpen}
+				onToggle={({ currentTarget }) => {
+					setOpen(currentTarget.open);
+				}}
+			>
+				<summary>Details</summary>
+				{isOpen && (
+					<>
+						<Controls playback={playback} address={address} onChange={onChange} />
+						<Timeline recording={recording} end={end} at={at} onSeek={seek} />
+						<Mishaps
+							thrown={recording.mishaps}
+							servers={servers}
+							onAdd={addFault}
+							onRemove={(index) => {
+								onChange({ mishaps: of.mishaps.toSpliced(index, 1) });
+							}}
+						/>
+						<Insides recording={recording} servers={servers} at={at} isCalm={isCalm} />
+						<Events recording={recording} end={end} at={at} onSeek={seek} />
+					</>
+				)}
+			</details>
 		</div>
 	);
 }

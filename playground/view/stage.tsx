@@ -1,77 +1,63 @@
-import { useMemo, useRef } from "preact/hooks";
-import type { Recording } from "../../scenarios/results/recording.ts";
-import { flightsOf, presenceAnchor } from "../scene/flights.ts";
-import { playersAt } from "../scene/players.ts";
-import type { Range } from "../scene/range.ts";
-import { recordAt, recordsIn } from "../scene/records.ts";
-import { onStage, presenceAt, serversAt } from "../scene/servers.ts";
-import { tailsAt } from "../scene/tails.ts";
-import { Flights } from "./flights.tsx";
-import { PlayerRow } from "./playerRow.tsx";
-import { RecordCard } from "./recordCard.tsx";
-import { ServerCard } from "./serverCard.tsx";
-import { TailsCard } from "./tailsCard.tsx";
-import { Word } from "./word.tsx";
+import type { Account, Whereabouts } from "../../scenarios/results/account.ts";
+import { counted, named, nameOf } from "../names.ts";
+import type { ServerView } from "../scene/servers.ts";
 
 interface Props {
-	readonly recording: Recording;
-	readonly range: Range;
+	readonly account: Account;
+	readonly servers: ReadonlyArray<ServerView>;
 	readonly at: number;
-	readonly isCalm: boolean;
+	readonly onCrash: (server: string) => void;
 }
 
-/** Servers, players, stored records and what travels between them, at one moment. */
-export function Stage({ recording, range, at, isCalm }: Props) {
-	const stage = useRef<HTMLElement>(null);
-	const flights = useMemo(() => flightsOf(recording), [recording]);
-	const records = useMemo(() => recordsIn(recording, range), [recording, range]);
-	const names = useMemo(() => new Map(recording.servers.map(({ jobId, name }) => [jobId, name])), [recording]);
-
-	const all = serversAt(recording, at);
-	const servers = onStage(all);
-	// A server that has left the stage keeps its rows, since its log may still hold the players' changes.
-	const rows = all.findLastIndex((server) => servers.includes(server)) + 1;
-	const players = playersAt(recording.events, at);
-	const beats = presenceAt(recording, at).slice(0, rows);
-	const [first, second] = servers;
+/** The servers, each with its players and its Crash button, and the players who are on none. */
+export function Stage({ account, servers, at, onCrash }: Props) {
+	const players = account.players.flatMap(({ user, history }) => {
+		const now = history.findLast((each) => each.at <= at);
+		return now === undefined ? [] : [{ user, ...now }];
+	});
+	const isOn = ({ state, server }: Whereabouts, name: string): boolean =>
+		server === name && state !== "left" && state !== "kicked";
+	const chips = (list: typeof players) => (
+		<ul class="players">
+			{list.map((player) => (
+				<Player key={player.user} user={player.user} now={player} at={at} />
+			))}
+		</ul>
+	);
 	return (
-		<section
-			class={`stage ${second === undefined ? "single" : ""} ${records.length > 1 ? "many" : ""}`}
-			ref={stage}
-			aria-label={`What happens at ${at.toFixed(2)} s`}
-		>
-			<PlayerRow players={players} servers={servers} since={range.start} />
-			{first !== undefined && <ServerCard server={first} players={players} side="left" />}
-			<div class="middle">
-				<div class="card presence">
-					<h3>
-						<Word of="presence">Heartbeats</Word>
-					</h3>
-					{beats.map(({ server, left, sinceBeat }, index) => (
-						<div class="beat" key={server} data-anchor={presenceAnchor(server)} data-server={server}>
-							<b class={`server-name ${index % 2 === 0 ? "left" : "right"}`}>{server}</b>
-							<meter
-								min={0}
-								max={recording.presence.ttlSeconds}
-								low={recording.presence.ttlSeconds - 5}
-								optimum={recording.presence.ttlSeconds}
-								value={left}
-								aria-label={`${server} counts as alive for`}
-							/>
-							<span class="left-over">
-								{sinceBeat === undefined ? "none" : left > 0 ? `${left.toFixed(1)} s` : "silent"}
-							</span>
-						</div>
-					))}
+		<section class="stage" aria-label="Servers">
+			{servers.map(({ name, state }) => (
+				<div key={name} class="card server" data-server={name} data-state={state}>
+					<h2>{named(name)}</h2>
+					<p class="state">{state}</p>
+					{chips(players.filter((player) => isOn(player, name)))}
+					<button
+						type="button"
+						class="crash"
+						aria-disabled={state !== "running"}
+						onClick={({ detail }) => {
+							// The second click of a double click could hit a server that has just taken this place.
+							if (state === "running" && detail < 2) onCrash(name);
+						}}
+					>
+						Crash {named(name)}
+					</button>
 				</div>
-				<TailsCard tails={tailsAt(recording, at).slice(0, rows)} />
-				{records.map((changes) => {
-					const record = recordAt(changes, at, (jobId) => names.get(jobId) ?? "another server");
-					return <RecordCard key={record.anchor} record={record} at={at} />;
-				})}
-			</div>
-			{second !== undefined && <ServerCard server={second} players={players} side="right" />}
-			<Flights flights={flights} at={at} stage={stage} isCalm={isCalm} />
+			))}
+			{chips(players.filter((player) => !servers.some(({ name }) => isOn(player, name))))}
 		</section>
+	);
+}
+
+const STATES = { playing: "", waiting: "", crashed: "disconnected", kicked: "kicked", left: "offline" };
+
+function Player({ user, now, at }: { readonly user: number; readonly now: Whereabouts; readonly at: number }) {
+	const { state, coins = 0, sword, waitsSince = at } = now;
+	const goods = `${counted(coins, "coin")}${sword === undefined ? "" : `, sword no. ${sword}`}`;
+	const status = state === "waiting" ? `loading, ${(at - waitsSince).toFixed(1)} s` : STATES[state];
+	return (
+		<li class="player" data-state={state}>
+			<b>{nameOf(user)}</b> <span>{state === "playing" ? goods : status}</span>
+		</li>
 	);
 }

@@ -1,10 +1,9 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Recording } from "../../scenarios/results/recording.ts";
-import type { Range } from "../scene/range.ts";
 
 interface Props {
 	readonly recording: Recording;
-	readonly range: Range;
+	readonly end: number;
 	readonly at: number;
 	readonly onSeek: (at: number) => void;
 }
@@ -15,8 +14,18 @@ const MARGIN_RIGHT = 16;
 /** The slider's, in seconds. */
 const STEP = 0.001;
 
+/** The colours of chart.ts. */
+const LEGEND = {
+	wait: "a player waits",
+	store: "DataStore",
+	beat: "MemoryStore",
+	message: "message",
+	good: "a record changes",
+	bad: "failure or crash",
+};
+
 /** The whole case at a glance, over a slider that goes to any moment. */
-export function Timeline({ recording, range, at, onSeek }: Props) {
+export function Timeline({ recording, end, at, onSeek }: Props) {
 	const box = useRef<HTMLDivElement>(null);
 	const [width, setWidth] = useState(0);
 	useEffect(() => {
@@ -36,33 +45,41 @@ export function Timeline({ recording, range, at, onSeek }: Props) {
 		void import("./chart.ts").then(({ drawChart }) => {
 			if (!isCurrent || width === 0) return;
 			const margins = { left: MARGIN_LEFT, right: MARGIN_RIGHT };
-			chart.current?.replaceChildren(drawChart(recording, range, width, margins));
+			chart.current?.replaceChildren(drawChart(recording, end, width, margins));
 		});
 		return () => {
 			isCurrent = false;
 		};
-	}, [recording, range, width]);
+	}, [recording, end, width]);
 
-	const length = Math.max(1e-6, range.end - range.start);
-	const left = MARGIN_LEFT + ((at - range.start) / length) * (width - MARGIN_LEFT - MARGIN_RIGHT);
+	const left = MARGIN_LEFT + (at / end) * (width - MARGIN_LEFT - MARGIN_RIGHT);
 	return (
 		<section class="timeline" aria-label="Timeline" ref={box}>
-			<div ref={chart} class="chart" />
-			<div class="playhead" style={{ transform: `translateX(${left}px)` }} />
+			<div class="lanes">
+				<div ref={chart} class="chart" />
+				<div class="playhead" style={{ transform: `translateX(${left}px)` }} />
+			</div>
 			<input
 				type="range"
 				aria-label="Moment"
 				aria-valuetext={`${at.toFixed(2)} seconds`}
-				min={range.start}
-				max={range.end}
+				min={0}
+				max={end}
 				step={STEP}
 				value={at}
 				onInput={({ currentTarget }) => {
 					const to = Number(currentTarget.value);
 					// A slider stops at the last whole step, which rounding can put a full step before the end.
-					onSeek(to > range.end - STEP - 1e-9 ? range.end : to);
+					onSeek(to > end - STEP - 1e-9 ? end : to);
 				}}
 			/>
+			<ul class="legend">
+				{Object.entries(LEGEND).map(([colour, meaning]) => (
+					<li key={colour} style={{ "--mark": `var(--${colour})` }}>
+						{meaning}
+					</li>
+				))}
+			</ul>
 		</section>
 	);
 }

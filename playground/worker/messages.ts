@@ -1,9 +1,9 @@
-import type { Beside, CaseInfo } from "../../scenarios/results/case.ts";
+import type { Beside } from "../../scenarios/results/account.ts";
 import type { Recording } from "../../scenarios/results/recording.ts";
 
 /** What the page asks its worker to play. */
 export interface RecordRequest {
-	/** A recording with Baton, or how it goes with each library. */
+	/** A recording with Baton, or how it goes with each other library. */
 	readonly what: "recording" | "beside";
 	readonly case: string;
 	readonly seed: number;
@@ -14,7 +14,6 @@ export interface RecordRequest {
 
 /** What the worker tells; all but the last are what record.luau emits. */
 export type WorkerMessage =
-	| { readonly type: "cases"; readonly cases: Array<CaseInfo> }
 	| { readonly type: "recorded"; readonly recording: Recording }
 	| { readonly type: "beside"; readonly played: Beside }
 	| { readonly type: "unrecorded"; readonly problem: string }

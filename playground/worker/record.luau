@@ -1,5 +1,4 @@
--- Records cases of the story for a viewer: tells which there are, and returns the function that records one, or plays it
--- with other libraries beside Baton.
+-- Returns the function that records a case for the page, or plays it with the other libraries.
 
 local encode = import("json")
 local servers = import("servers")
@@ -14,24 +13,18 @@ local load = servers.load(1, function(text)
 end)
 local cases = load("scenarios", "cases").cases
 
-local described = {}
-for _, case in ipairs(cases) do
-	table.insert(described, { id = case.id, group = case.group, title = case.title, promised = case.promised })
-end
-emit({ type = "cases", cases = described })
-
 -- What a game on another library loads its modules with.
 local function boot(server, ...)
 	local model = servers.model(1, server, server.platform.warn)
 	return model.require(model.find("ServerScriptService", "Baton", ...))
 end
 
-local function playBeside(id: string)
+local function playBeside(id: string, mishaps: string)
 	local options = {
 		id = id,
 		profile = hostArgument("profile"),
 		seed = tonumber(hostArgument("seed")),
-		mishaps = hostArgument("mishaps"),
+		mishaps = mishaps,
 		boot = boot,
 	}
 	load("bench", "peers", "beside").playBeside(options, function(played)
@@ -39,15 +32,15 @@ local function playBeside(id: string)
 	end)
 end
 
--- Records the case of that id, or plays it with every library.
-return function(id: string)
+-- Records the case of that id, or plays it with the other libraries.
+return function(id: string, mishaps: string)
 	local success, problem = pcall(function()
 		if hostArgument("what") == "beside" then
-			return playBeside(id)
+			return playBeside(id, mishaps)
 		end
 		for _, case in ipairs(cases) do
 			if case.id == id then
-				local recording = case.record(hostArgument("profile"), tonumber(hostArgument("seed")), hostArgument("mishaps"))
+				local recording = case.record(hostArgument("profile"), tonumber(hostArgument("seed")), mishaps)
 				emit({ type = "recorded", recording = recording })
 				return
 			end

@@ -1,94 +1,78 @@
 import { requestsIn } from "../../src/record/openRequests";
 import { StoredRecord } from "../../src/record/types";
-import { CaseWorld, Game, Wallet } from "./caseWorld";
-import { Finding } from "./findings";
-import { rejoin, Seat } from "./rejoin";
+import { Evidence } from "./operation";
+import { PlayerWatch } from "./playerWatch";
+import { ShownWorld } from "./shownWorld";
 
 const STORE = "PlayerData";
-/** Long enough for the lock of a server without heartbeats to expire. */
-const PATIENCE_SECONDS = 400;
+/** The ending looks at its players this often, and less often after `BRISK_SECONDS`, to keep a long wait cheap. */
+const LOOK_SECONDS = 0.05;
+const BRISK_SECONDS = 120;
+/** The delay before a kicked player tries to join again. */
+const RETRY_SECONDS = 2;
+/** Long enough for a crashed server's lock to expire, with every library. */
+const PATIENCE_SECONDS = 3600;
 /** How long the players play before their data is saved, so that requests still under way can arrive. */
 const SETTLE_SECONDS = 1;
 
-/** What a player or a shared record has stored. Without `coins`, that is not known. */
-export interface Balance extends Partial<Wallet> {
-	readonly owner: string;
+function areIn(world: ShownWorld): boolean {
+	return world.players().every((watch) => watch.latest()?.state === "playing");
 }
 
-/** What is stored at the end of a case with added faults. */
-export interface Aftermath {
-	readonly balances: ReadonlyArray<Balance>;
-	/** Omitted if the case has asked no question, or if the balances are not known. */
-	readonly finding?: Finding;
+function wantsToJoin(world: ShownWorld, watch: PlayerWatch): boolean {
+	const last = watch.latest();
+	if (last?.state === "kicked") return world.now() >= last.at + RETRY_SECONDS;
+	return last?.state !== "playing" && last?.state !== "waiting";
 }
-
-type Seats = ReadonlyMap<number, Seat<Game, NonNullable<ReturnType<Game["sessionOf"]>>>>;
 
 /**
- * Plays the ending that all cases share after added faults: the players rejoin, their data is saved, and the records are
- * read. Yields.
+ * Plays the ending that all cases share: every player joins a running server, again after each further crash or kick.
+ * Then it calls `finish`, and again later while that returns undefined. Yields, and returns that result, or undefined
+ * if the players have given up.
  */
-export function playAftermath(world: CaseWorld): Aftermath {
-	const users = usersOf(world);
-	const { games } = world;
-	let found: Aftermath | undefined;
-	const seats: Seats = rejoin(world, {
-		users,
-		venues: games,
-		open: () => games[0].another(),
-		patience: PATIENCE_SECONDS,
-		finish: (taken: Seats) => (found = saveAndRead(world, users, taken)) !== undefined,
-	});
-	if (found !== undefined && seats.size() === users.size()) return found;
-	return { balances: users.map((user) => ({ owner: `Player ${user}` })) };
-}
-
-/** Returns the users who have joined, or whom the case has named as a recipient. */
-function usersOf({ trace }: CaseWorld): Array<number> {
-	const users = new Set<number>();
-	for (const { text } of trace.events) {
-		const user = tonumber(text.match("^join (%d+)$")[0] ?? text.match("^sends .* to Player_(%d+)$")[0]);
-		if (user !== undefined) users.add(user);
+export function rejoin<T extends defined>(world: ShownWorld, finish: () => T | undefined): T | undefined {
+	const start = world.now();
+	const { venues } = world;
+	while (world.now() < start + PATIENCE_SECONDS) {
+		for (const watch of world.players().filter((each) => wantsToJoin(world, each))) {
+			const venue = venues.find(({ server }) => server.alive && !server.closing) ?? venues[0].another();
+			venue.server.join(watch.user);
+		}
+		world.wait(world.now() < start + BRISK_SECONDS ? LOOK_SECONDS : RETRY_SECONDS);
+		const result = areIn(world) && !world.isMishapDue() ? finish() : undefined;
+		if (result !== undefined) return result;
 	}
-	return [...users].sort();
+	return undefined;
 }
 
-/** Returns undefined if a request fails, a session ends, or a record is still part of something unfinished. Yields. */
-function saveAndRead(world: CaseWorld, users: ReadonlyArray<number>, seats: Seats): Aftermath | undefined {
-	const taken = users.map((user) => seats.get(user)!);
-	const areIn = (): boolean => taken.every(({ venue, session }) => venue.server.alive && session.active);
+/**
+ * Saves every player, and reads Baton's records. Returns undefined if a request fails, a session ends, or a record is
+ * still part of something unfinished. Yields.
+ */
+export function saveAndRead(world: ShownWorld): Evidence<never> | undefined {
 	const playsUntil = world.now() + SETTLE_SECONDS;
-	world.waitUntil(() => world.now() >= playsUntil || !areIn());
-	let shared: ReadonlyMap<string, number> = new Map();
-	let answers = 0;
-	let saves = 0;
-	for (const { venue, session } of taken) {
-		venue.server.spawn(() => {
-			if (session.save().success) saves += 1;
-			answers += 1;
-		});
-	}
-	const givesUpAt = world.now() + PATIENCE_SECONDS;
-	world.waitUntil(() => answers === taken.size() || !areIn() || world.now() >= givesUpAt);
-	if (saves < taken.size()) return undefined;
-	const [isRead] = pcall(() => (shared = taken[0]?.venue.sharedCoins() ?? shared));
-	const recordOf = (user: number) => world.store(STORE).get<StoredRecord>(`Player_${user}`);
-	if (!isRead || !areIn() || !users.every((user) => isSettled(recordOf(user)))) return undefined;
+	world.waitUntil(() => world.now() >= playsUntil || !areIn(world));
+	if (!areIn(world)) return undefined;
+	const seats = world.players().map((watch) => ({ user: watch.user, ...watch.playing()! }));
+	const answers = new Array<boolean>();
+	for (const { venue, seat } of seats) venue.server.spawn(() => answers.push(seat.save()));
+	world.waitUntil(() => answers.size() === seats.size() || !areIn(world), PATIENCE_SECONDS);
+	if (!areIn(world) || answers.includes(false)) return undefined;
 
-	const stored = (user: number) => recordOf(user)!.Data as never;
-	const balances = users.map((user): Balance => {
-		const { coins, sword }: Wallet = stored(user);
-		return { owner: `Player ${user}`, coins, sword };
-	});
-	for (const [owner, coins] of shared) balances.push({ owner, coins });
-	const loaded = taken.map(({ session }) => session.data as never);
-	return { balances, finding: world.question?.({ stored, loaded, shared }) };
+	const [isRead, shared] = pcall(() => seats[0].venue.sharedCoins());
+	const recordOf = (user: number) => world.store(STORE).get<StoredRecord>(`Player_${user}`);
+	if (!isRead || !seats.every(({ user, seat }) => seat.active() && isSettled(recordOf(user)))) return undefined;
+	return {
+		stored: (user) => recordOf(user)!.Data as never,
+		hasMail: (user) => !(recordOf(user)!.Meta.Inbox ?? []).isEmpty(),
+		loaded: new Map(seats.map(({ user, seat }) => [user, seat.data() as never])),
+		shared,
+	};
 }
 
-/** Returns true if no trade, transaction, message or escrow is about to change the record's data. */
+/** Returns true if no trade, transaction or escrow is about to change the record's data. */
 function isSettled(record: StoredRecord | undefined): boolean {
 	if (record === undefined) return false;
 	const { Data, Pending, Meta } = record;
-	const isInCommit = Pending !== undefined || Meta.PendingTransaction !== undefined;
-	return !isInCommit && (Meta.Inbox ?? []).isEmpty() && requestsIn(Data) === undefined;
+	return Pending === undefined && Meta.PendingTransaction === undefined && requestsIn(Data) === undefined;
 }

@@ -4,12 +4,15 @@ import { lostSeconds, playOn } from "./game";
 import { Arrival, Host, inGame, OpenHost, Session } from "./host";
 import { batonCases, HostCase, settled } from "./hostCase";
 import { Ending, Promised } from "./scenario";
+import { openingFrame } from "./shownWorld";
 
 const GROUP = "crash";
 const [USER, FRIEND] = [7, 8];
 const COINS = 25;
 /** How long users play before the crash. */
 const PLAY_SECONDS = 40;
+/** How long the playground shows the game before the crash. */
+const LEAD_SECONDS = 2;
 /** The coins that one user gives the other, in two updates. */
 const GIFT = 10;
 
@@ -53,6 +56,7 @@ function playKept(world: World, open: OpenHost): Ending {
 	const [first, second] = [open(world), settled(world, open)];
 	const before = player(first);
 	world.wait(PLAY_SECONDS);
+	openingFrame(world, LEAD_SECONDS);
 	const since = crash(world, first);
 	return ending(before, second.join(USER), since);
 }
@@ -61,6 +65,7 @@ function freshServer(world: World, open: OpenHost): Ending {
 	const first = settled(world, open);
 	const before = player(first);
 	world.wait(PLAY_SECONDS);
+	openingFrame(world, LEAD_SECONDS);
 	const since = crash(world, first);
 	return ending(before, open(world).join(USER), since);
 }
@@ -72,6 +77,7 @@ function inOutage(world: World, open: OpenHost): Ending {
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 	world.trace.note("cloud", "DataStores fail");
 	world.wait(PLAY_SECONDS);
+	openingFrame(world, LEAD_SECONDS);
 	const since = crash(world, first);
 	outage.remove();
 	world.trace.note("cloud", "DataStores are back");
@@ -85,6 +91,7 @@ function secondPlayer(world: World, open: OpenHost): Ending {
 	world.wait(PLAY_SECONDS);
 	crash(world, first);
 	inGame(other.join(FRIEND));
+	openingFrame(world, 0.5);
 	const since = world.now();
 	return ending(before, second.join(USER), since);
 }
@@ -116,6 +123,7 @@ function closeInOutage(world: World, open: OpenHost): Ending {
 	world.wait(PLAY_SECONDS);
 	const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 	world.trace.note("cloud", "DataStores fail");
+	openingFrame(world, LEAD_SECONDS);
 	first.server.shutdown();
 	outage.remove();
 	world.trace.note("cloud", "DataStores are back");

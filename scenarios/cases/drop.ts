@@ -6,9 +6,10 @@ import { requestsIn } from "../../src/record/openRequests";
 import { StoredRecord } from "../../src/record/types";
 import { Profile } from "../../src/session/profile";
 import { World } from "../../kit/cloud/world";
-import { askAfterFaults } from "./caseWorld";
 import { GameData, GameServer, joined } from "./game";
+import { exactly } from "./operation";
 import { Ending, defineScenario } from "./scenario";
+import { beginOperation, openingFrame } from "./shownWorld";
 
 const SWORD = "Sword";
 const SWORDS = 3;
@@ -118,14 +119,15 @@ function limitedDrop(world: World): Ending {
 	world.wait(20);
 	const [unlucky, others] = [first.open(UNLUCKY), second.open(OTHERS)];
 	world.wait(5);
+	openingFrame(world, 0.3, "sale");
 
 	const since = world.now();
 	const { server } = first;
 	world.faults.add({ service: "DataStore", store: STOCK_STORE, server, durableOnly: true, effect: "crashAfter" });
-	askAfterFaults(world, () =>
+	beginOperation(world, () =>
 		isFair(world)
-			? { isWhole: true, text: "Each sword that was sold has one owner, and nobody else has paid." }
-			: { isWhole: false, text: "The swords and the payments do not match." },
+			? exactly("whole", "Each sword that was sold has one owner, and nobody else has paid.")
+			: exactly("split", "The swords and the payments do not match."),
 	);
 	for (const profile of unlucky) first.buy(profile);
 	for (const profile of others) second.buy(profile);

@@ -6,15 +6,11 @@ import { Profile } from "../../src/session/profile";
 import { Server } from "../../kit/cloud/server";
 import { World } from "../../kit/cloud/world";
 import { Bag } from "./bag";
-import { CaseWorld, Game } from "./caseWorld";
+import { ShownWorld } from "./shownWorld";
+import { Seat, Venue, Wallet } from "./venue";
 
 /** The data of the scenarios' game. */
-export interface GameData {
-	readonly coins: number;
-	/** The virtual second at which the user last did something. */
-	readonly played?: number;
-	/** The serial of a limited item. */
-	readonly sword?: number;
+export interface GameData extends Wallet {
 	/** The inventory with which benchmarks measure costs. */
 	readonly bag?: Bag;
 }
@@ -25,7 +21,7 @@ export type JoinAnswer = { readonly at: number } & (
 );
 
 /** A server with the scenarios' game on it. */
-export class GameServer implements Game {
+export class GameServer implements Venue {
 	public readonly driver: DataDriver<GameData>;
 	/** A message that gives coins to any user, online or offline. */
 	public readonly gift: Message<number>;
@@ -55,7 +51,7 @@ export class GameServer implements Game {
 			driver.onLoadFailed.connect((player, cause) => this.answer(player, { at: world.now(), cause }));
 			driver.attach();
 		});
-		if (world instanceof CaseWorld) world.games.push(this);
+		if (world instanceof ShownWorld) world.venues.push(this);
 	}
 
 	public another(): GameServer {
@@ -66,9 +62,11 @@ export class GameServer implements Game {
 		return new Map();
 	}
 
-	public sessionOf(player: Player): Profile<GameData> | undefined {
+	public seatOf(player: Player): Seat | undefined {
 		const answer = this.answerTo(player);
-		return answer !== undefined && "profile" in answer && answer.profile.active ? answer.profile : undefined;
+		if (answer === undefined || "cause" in answer) return undefined;
+		const { profile } = answer;
+		return { data: () => profile.data, active: () => profile.active, save: () => profile.save().success };
 	}
 
 	/** Returns how the player's join ended, or undefined while the profile loads. */

@@ -3,6 +3,7 @@ import { lostSeconds, playOn } from "./game";
 import { Arrival, Host, HostOptions, inGame, OpenHost } from "./host";
 import { batonCases, HostCase, SETTLE_SECONDS, settled } from "./hostCase";
 import { Ending } from "./scenario";
+import { openingFrame } from "./shownWorld";
 
 const GROUP = "handoff";
 const USER = 7;
@@ -36,6 +37,7 @@ function sameServerSaving(world: World, open: OpenHost): Ending {
 	const host = settled(world, open);
 	const before = host.join(USER);
 	inGame(before).earn(COINS);
+	openingFrame(world, 0.3);
 	const since = world.now();
 	host.server.leave(before.player);
 	return ending(since, host.join(USER));
@@ -46,6 +48,7 @@ function sameServerSaveFailed(world: World, open: OpenHost): Ending {
 	const before = host.join(USER);
 	const session = inGame(before);
 	session.earn(COINS);
+	openingFrame(world, 0.3);
 	world.faults.add({ service: "DataStore", key: host.keyOf(USER), effect: "failBefore", count: 1 });
 	host.server.leave(before.player);
 	world.wait(0.9);
@@ -58,6 +61,7 @@ function sameServerSaveFailed(world: World, open: OpenHost): Ending {
 function otherServerConnected(world: World, open: OpenHost): Ending {
 	const [first, second] = twoServers(world, open);
 	inGame(first.join(USER)).earn(COINS);
+	openingFrame(world, 1);
 	const since = world.now();
 	const answer = second.join(USER);
 	const { farewell } = first;
@@ -69,6 +73,7 @@ function otherServerSaveFailed(world: World, open: OpenHost): Ending {
 	const [first, second] = twoServers(world, open);
 	const before = first.join(USER);
 	inGame(before).earn(COINS);
+	openingFrame(world, 1);
 	// Baton's tries after 0, 1 and 3 s fail; without the request the next would come at 7 s.
 	const outage = world.faults.add({ service: "DataStore", server: first.server, effect: "failBefore" });
 	first.server.leave(before.player);
@@ -84,6 +89,7 @@ function otherServerCrashed(world: World, open: OpenHost): Ending {
 	session.earn(COINS);
 	session.save();
 	playOn(first.server, session.play);
+	openingFrame(world, 2);
 	awaitBeat(world, first);
 	const since = world.now();
 	first.server.crash();
@@ -114,6 +120,7 @@ function otherServerStalling(world: World, open: OpenHost): Ending {
 	world.faults.add({ service: "MemoryStore", store: "CKTails", ...fault });
 	const holder = first.stored(USER)?.holder;
 	world.wait(250);
+	openingFrame(world, 4);
 	const since = world.now();
 	const answer = second.join(USER);
 	stall.remove();
@@ -170,6 +177,7 @@ function lostReleaseResponse(world: World, open: OpenHost): Ending {
 	const host = settled(world, open);
 	const before = host.join(USER);
 	inGame(before).earn(COINS);
+	openingFrame(world, 0.3);
 	world.faults.add({ service: "DataStore", key: host.keyOf(USER), effect: "loseAnswer", count: 1 });
 	host.server.leave(before.player);
 	world.wait(0.9);

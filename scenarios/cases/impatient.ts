@@ -1,10 +1,10 @@
 import { World } from "../../kit/cloud/world";
 import { editing, Profile, trade } from "../../src";
-import { askAfterFaults } from "./caseWorld";
-import { allOrNothing } from "./findings";
+import { allOrNothing, exactly } from "./operation";
 import { inGame, openBaton } from "./host";
 import { petRecord } from "./petGame";
 import { Ending, Promised, Scenario, defineScenario } from "./scenario";
+import { beginOperation, confirmOperation, openingFrame } from "./shownWorld";
 import { newPet, PetData } from "./workloads";
 
 const [SELLER, BUYER, SELLERS_FRIEND, BUYERS_FRIEND] = [7, 8, 9, 10];
@@ -37,6 +37,7 @@ function openMarket(world: World, users: ReadonlyArray<number>) {
 	const pet = world.random.guid();
 	server.run(() => profileOf(SELLER).edit((data) => data.pets.set(pet, newPet(world.random)))).unwrap();
 	world.wait(5);
+	openingFrame(world, 0.3, "trade");
 	return { world, host, pet, profileOf, storedOf: (user: number) => host.stored(user) as unknown as PetData };
 }
 
@@ -44,17 +45,21 @@ type Market = ReturnType<typeof openMarket>;
 
 /** Asks whether the pet and its price have both changed sides. Friends count for their trader's side. */
 function askAboutTrade({ world, pet }: Market): void {
-	askAfterFaults<PetData>(world, ({ stored, loaded }) => {
+	beginOperation<PetData>(world, ({ stored, loaded }) => {
 		const hasFriends = loaded.size() > 2;
 		const copiesAt = (trader: number, friend: number): number =>
 			(hasFriends ? [trader, friend] : [trader]).filter((user) => stored(user).pets.has(pet)).size();
-		return allOrNothing("trade", [
+		if (stored(BUYER).coins < 0) return exactly("split", "The same coins were spent twice.");
+		const finding = allOrNothing("trade", [
 			[copiesAt(SELLER, SELLERS_FRIEND), 1, 0],
 			[copiesAt(BUYER, BUYERS_FRIEND), 0, 1],
 			[stored(SELLER).coins, COINS, COINS + TRADE_PRICE],
 			// What the buyer has spent, apart from the shop.
 			[(COINS - stored(BUYER).coins) % SHOP_PRICE, 0, TRADE_PRICE],
 		]);
+		return finding.state === "split"
+			? finding
+			: { ...finding, text: `${finding.text} No pet or coin was used twice.` };
 	});
 }
 
@@ -73,7 +78,9 @@ function sellPet(market: Market): boolean {
 		}),
 	);
 	tell(market, BUYER, `gets the trade's result: ${sold.success ? sold.value : sold.error.type}`);
-	return sold.success && sold.value === "committed";
+	const isSold = sold.success && sold.value === "committed";
+	if (isSold) confirmOperation(market.world);
+	return isSold;
 }
 
 /** Clicks while the trade is being stored, each time in a new thread as a remote event does. Then all leave. */

@@ -8,7 +8,7 @@ import { World } from "../../kit/cloud/world";
  */
 export type MishapKind = "lose" | "fail" | "silence" | "crash";
 
-/** An added fault, and the virtual second at which it begins. */
+/** An added fault, and how many seconds after the opening frame it begins. */
 export interface Mishap {
 	readonly kind: MishapKind;
 	/** The name of the affected server. It is omitted for a fault that affects the next call of any server. */
@@ -58,7 +58,7 @@ export interface AddedMishap {
 	readonly renew: () => void;
 }
 
-/** Adds a fault to a world before it runs. `onCrash` is called once it has crashed a server. */
+/** Adds a fault to a world at its opening frame. `onCrash` is called once it has crashed a server. */
 export function addMishap(world: World, mishap: Mishap, onCrash: (server: Server) => void): AddedMishap {
 	const { kind, server: name, at } = mishap;
 	let hits = 0;
@@ -79,8 +79,8 @@ export function addMishap(world: World, mishap: Mishap, onCrash: (server: Server
 		const fault = {
 			...FAULTS[kind],
 			server: name !== undefined ? { name } : undefined,
-			from: at,
-			until: kind === "silence" ? at + SILENT_SECONDS : undefined,
+			from: world.now() + at,
+			until: kind === "silence" ? world.now() + at + SILENT_SECONDS : undefined,
 			decides,
 		};
 		renew = () => {

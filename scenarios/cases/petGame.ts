@@ -1,8 +1,9 @@
 import { World } from "../../kit/cloud/world";
-import { askAfterFaults } from "./caseWorld";
 import { Comeback, crashBeforeTails, Crowd, firstRecord } from "./crowd";
 import { Host, openBaton } from "./host";
+import { Judge } from "./operation";
 import { Ending, Promised, Scenario, defineScenario } from "./scenario";
+import { openingFrame } from "./shownWorld";
 import { workloads } from "./workloads";
 
 /** The players per server: enough to move the log to a DataStore, and few enough for the playground. */
@@ -32,16 +33,17 @@ export function petRecord(): unknown {
 function playPets(host: Host, firstUser = FIRST_USER): Crowd {
 	const crowd = new Crowd(host, { workload: workloads.pets, record: petRecord(), players: PLAYERS, firstUser });
 	if (crowd.enter(1) > 0) error("a player was kicked at the first join", 0);
-	askAfterFaults<{ readonly gems?: number }>(host.server.world, ({ loaded }) =>
-		loaded.reduce((sum, { gems = 0 }) => sum + gems, 0) === 0
-			? { isWhole: true, text: "Every gift is whole: no gem was duplicated or lost." }
-			: { isWhole: false, text: "A gift is not whole: the players' gems do not add up." },
-	);
 	host.server.spawn(() => {
 		while (crowd.give() !== undefined) host.server.world.wait(1);
 	});
 	return crowd;
 }
+
+/** Checks that the players' gifts have neither made nor destroyed a gem. */
+const giftsAreWhole: Judge<{ readonly gems?: number }> = ({ loaded }) =>
+	[...loaded].reduce((sum, [, { gems = 0 }]) => sum + gems, 0) === 0
+		? { state: "whole", text: "No gift was duplicated or half saved.", coversCoins: false }
+		: { state: "split", text: "A gift was split: the players' gems do not add up.", coversCoins: false };
 
 function ending({ kicked, torn, corrupt, waitSeconds, lostSeconds }: Comeback, since: number): Ending {
 	const outcome = kicked > 0 ? "kicked" : torn.size() + corrupt > 0 ? "refused" : "joined";
@@ -52,6 +54,7 @@ function crashWithInventory(world: World): Ending {
 	const first = openBaton(world);
 	const crowd = playPets(first);
 	world.wait(PLAY_SECONDS);
+	openingFrame(world, 2, "gift", giftsAreWhole);
 	crashBeforeTails(first);
 	const since = world.now();
 	return ending(crowd.comeBack(openBaton(world), 0), since);
@@ -81,6 +84,7 @@ function restartWithNotice(world: World): Ending {
 	const crowd = playPets(first);
 	first.server.announceRestart(NOTICE_SECONDS);
 	world.wait(NOTICE_SECONDS);
+	openingFrame(world, 2, "gift", giftsAreWhole);
 	const replacement = openBaton(world);
 	replacement.server.spawn(() => first.server.shutdown());
 	world.wait(TRAVEL_SECONDS);

@@ -1,12 +1,13 @@
 import { SendOptions } from "../../src/message/message";
 import { Profile } from "../../src/session/profile";
 import { transaction } from "../../src/transaction/transaction";
+import { TraceFilter } from "../../kit/cloud/trace";
 import { World } from "../../kit/cloud/world";
-import { askAfterFaults } from "./caseWorld";
-import { allOrNothing } from "./findings";
 import { GameData, GameServer, joined, lostSeconds, playOn } from "./game";
 import { SETTLE_SECONDS } from "./hostCase";
+import { allOrNothing, exactly, Judge, sentTo } from "./operation";
 import { Ending, Promised, defineScenario } from "./scenario";
+import { beginOperation, confirmOperation, openingFrame } from "./shownWorld";
 
 const GROUP = "reach";
 const STORE = "PlayerData";
@@ -43,7 +44,18 @@ function offline(host: GameServer, user: number): void {
 /** Sends the friend a gift from a server. Yields for the answer. */
 function give(world: World, { server, gift }: GameServer, options?: SendOptions): "applied" | "queued" {
 	world.trace.note(server.name, `sends ${GIFT} coins to Player_${FRIEND}`);
-	return server.run(() => gift.send(FRIEND, GIFT, options)).unwrap();
+	const answer = server.run(() => gift.send(FRIEND, GIFT, options)).unwrap();
+	confirmOperation(world);
+	return answer;
+}
+
+/** Tells the playground that the friend, who has `coins`, is being sent a gift. */
+function beginGift(world: World, coins: number): void {
+	beginOperation<GameData>(
+		world,
+		(evidence) => sentTo("gift", evidence, FRIEND, [evidence.stored(FRIEND).coins, coins, coins + GIFT]),
+		FRIEND,
+	);
 }
 
 /** Returns how many coins a user has who joins a little later. Yields. */
@@ -57,6 +69,8 @@ function giftOffline(world: World): Ending {
 	inPlay(here, USER);
 	offline(there, FRIEND);
 	world.wait(AWAY_SECONDS);
+	openingFrame(world, 0.3, "gift");
+	beginGift(world, COINS);
 	const since = world.now();
 	const answer = give(world, here);
 	const upTo = world.now();
@@ -68,6 +82,8 @@ function giftElsewhere(world: World): Ending {
 	const [here, there] = twoServers(world);
 	inPlay(here, USER);
 	const friend = inPlay(there, FRIEND);
+	openingFrame(world, 0.3, "gift");
+	beginGift(world, COINS);
 	const since = world.now();
 	give(world, here);
 	world.waitUntil(() => friend.data.coins === COINS + GIFT, 30);
@@ -80,6 +96,8 @@ function giftTwiceAsked(world: World): Ending {
 	const [here, there] = twoServers(world);
 	inPlay(here, USER);
 	inPlay(there, SOMEBODY);
+	openingFrame(world, 0.3, "gift");
+	beginGift(world, 0);
 	const since = world.now();
 	for (const host of [here, there]) give(world, host, { id: "outage of 17 December" });
 	const upTo = world.now();
@@ -93,6 +111,8 @@ function giftInCrash(world: World): Ending {
 	const friend = inPlay(there, FRIEND);
 	playOn(there.server, () => there.play(friend));
 	world.wait(SETTLE_SECONDS);
+	openingFrame(world, 2, "gift");
+	beginGift(world, COINS);
 	give(world, here);
 	world.waitUntil(() => friend.data.coins === COINS + GIFT, 30);
 	const since = world.now();
@@ -133,13 +153,12 @@ function saleOfflineSeller(world: World): Ending {
 	const [here, there] = twoServers(world);
 	offline(there, FRIEND);
 	const buyer = inPlay(here, USER);
+	openingFrame(world, 0.3, "sale");
 	const since = world.now();
-	askAfterFaults<GameData>(world, ({ stored }) =>
-		allOrNothing("sale", [
-			[stored(USER).coins, COINS, COINS - GIFT],
-			[stored(FRIEND).coins, COINS, COINS + GIFT],
-		]),
-	);
+	beginOperation<GameData>(world, (evidence) => {
+		const [paid, received] = [USER, FRIEND].map((user) => evidence.stored(user).coins);
+		return sentTo("sale", evidence, FRIEND, [received, COINS, COINS + GIFT], [[paid, COINS, COINS - GIFT]]);
+	});
 	const sale = here.server.run(() =>
 		transaction(
 			[buyer],
@@ -152,9 +171,10 @@ function saleOfflineSeller(world: World): Ending {
 		),
 	);
 	const upTo = world.now();
+	const isCommitted = sale.success && sale.value === "committed";
+	if (isCommitted) confirmOperation(world);
 	const isPaid = buyer.data.coins === COINS - GIFT && coinsAt(world, there, FRIEND) === COINS + GIFT;
-	const isDone = sale.success && sale.value === "committed" && isPaid;
-	return { outcome: isDone ? "committed" : "refused", waitSeconds: upTo - since, since, upTo };
+	return { outcome: isCommitted && isPaid ? "committed" : "refused", waitSeconds: upTo - since, since, upTo };
 }
 
 function editInPlay(world: World): Ending {
@@ -162,13 +182,34 @@ function editInPlay(world: World): Ending {
 	inPlay(here, SOMEBODY);
 	const profile = inPlay(there, USER);
 	playOn(there.server, () => there.play(profile));
+	openingFrame(world, 0.3, "edit");
+	beginOperation<GameData>(world, (evidence) =>
+		sentTo("edit", evidence, USER, [evidence.stored(USER).coins, COINS, GIFT]),
+	);
 	const since = world.now();
 	world.trace.note(here.server.name, `sets the coins of Player_${USER} to ${GIFT}`);
 	const answer = here.server.run(() => here.edit.send(USER, { coins: GIFT }, { waitSeconds: 10 })).unwrap();
+	confirmOperation(world);
 	const upTo = world.now();
 	const record = world.store(STORE).get(`Player_${USER}`) as { readonly Data: GameData };
 	const isStored = answer === "applied" && record.Data.coins === GIFT && profile.active;
 	return { outcome: isStored ? "delivered" : "refused", waitSeconds: upTo - since, since, upTo };
+}
+
+/** Returns the judge of a rollback to the user's first coins. `write` selects its request. */
+function judgeRollback(world: World, write: TraceFilter): Judge<GameData> {
+	return ({ stored, loaded }) => {
+		if (!world.trace.select(write)[0].wrote)
+			return {
+				state: "failed",
+				text: "The rollback failed, since its write was not stored.",
+				coversCoins: false,
+			};
+		if (stored(USER).coins !== COINS) return exactly("split", "A save has overwritten the rollback.");
+		return loaded.get(USER)!.coins === COINS
+			? exactly("whole", "The rollback went through, and no save overwrote it.")
+			: exactly("waits", `The rollback is stored, and waits for the next save of Player ${USER}.`);
+	};
 }
 
 function revertInPlay(world: World): Ending {
@@ -182,8 +223,11 @@ function revertInPlay(world: World): Ending {
 	});
 	there.earn(profile, GIFT);
 	there.server.run(() => profile.save()).unwrap();
-	world.trace.note(here.server.name, `an earlier version of ${profile.key} is restored`);
+	openingFrame(world, 0.5, "rollback");
+	const write = { server: here.server, op: "UpdateAsync", key: profile.key, since: world.now() };
 	here.server.run(() => {
+		beginOperation(world, judgeRollback(world, write));
+		world.trace.note(here.server.name, `starts to restore an earlier version of ${profile.key}`);
 		store.UpdateAsync(profile.key, () => $tuple(earlier));
 	});
 	there.earn(profile, GIFT);
@@ -197,14 +241,14 @@ function eraseInPlay(world: World): Ending {
 	const [here, there] = twoServers(world);
 	const profile = inPlay(there, USER);
 	playOn(there.server, () => there.play(profile));
+	openingFrame(world, 0.3, "erasure");
 	const since = world.now();
-	world.trace.note(here.server.name, `erases Player_${USER}`);
-	here.server.run(() => here.driver.erase(USER)).unwrap();
-	askAfterFaults<GameData>(world, ({ stored }) =>
-		stored(USER).coins === 0
-			? { isWhole: true, text: "The erasure has lasted: the player rejoined with new data." }
-			: { isWhole: false, text: "The erased data has come back." },
-	);
+	here.server.run(() => {
+		beginOperation<GameData>(world, ({ stored }) => allOrNothing("erasure", [[stored(USER).coins, COINS, 0]]));
+		world.trace.note(here.server.name, `erases Player_${USER}`);
+		here.driver.erase(USER).unwrap();
+	});
+	confirmOperation(world);
 	world.waitUntil(() => !profile.active, 30);
 	const upTo = world.now();
 	world.wait(5);

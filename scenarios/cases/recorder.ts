@@ -75,17 +75,23 @@ export class Recorder {
 		if ((this.tails[0]?.at ?? start) < start) this.tails.clear();
 	}
 
-	/** Returns what was recorded so far. */
-	public recorded(): Recorded {
+	/** Returns what was recorded so far, with times that count from the virtual second `zero`. */
+	public recorded(zero: number): Recorded {
 		const { servers, trace } = this.world;
+		const moved = <T extends { readonly at: number }>(each: T): T => ({ ...each, at: each.at - zero });
+		const since = (at?: number): number | undefined => (at === undefined ? undefined : at - zero);
 		return {
-			servers: servers.map(({ name, jobId, startedAt }) => ({ name, jobId, startedAt, topic: topicOf(jobId) })),
-			calls: trace.calls,
-			events: trace.events,
-			changes: this.changes,
+			servers: servers.map(({ name, jobId, startedAt }) => {
+				return { name, jobId, startedAt: startedAt - zero, topic: topicOf(jobId) };
+			}),
+			calls: trace.calls.map((call) => {
+				return { ...moved(call), appliedAt: since(call.appliedAt), answeredAt: since(call.answeredAt) };
+			}),
+			events: trace.events.map(moved),
+			changes: this.changes.map(moved),
 			presence: { map: PRESENCE_MAP, ttlSeconds: HEARTBEAT.lifetime },
-			tails: { map: TAILS_NAME, changes: this.tails },
-			endsAt: this.world.now(),
+			tails: { map: TAILS_NAME, changes: this.tails.map(moved) },
+			endsAt: this.world.now() - zero,
 		};
 	}
 }

@@ -1,10 +1,12 @@
 import { LatencyProfileName } from "../../kit/cloud/latency";
 import { describeCall, TraceCall } from "../../kit/cloud/trace";
 import { World, WorldOptions } from "../../kit/cloud/world";
-import { Aftermath, playAftermath } from "./aftermath";
-import { CaseWorld } from "./caseWorld";
+import { Account, accountOf } from "./account";
+import { rejoin, saveAndRead } from "./aftermath";
 import { readMishaps, ThrownMishap } from "./mishaps";
+import { Evidence } from "./operation";
 import { Recorded, Recorder } from "./recorder";
+import { ShownWorld } from "./shownWorld";
 
 /**
  * How a case ended. `delivered`: the recipient has the goods exactly once. `restored`, `erased`: the admin's change to
@@ -70,19 +72,14 @@ export interface Played {
 	readonly timeline: ReadonlyArray<Moment>;
 }
 
-/** A case played once, as a viewer plays it back. Times are virtual seconds. */
+/** A case played once for the playground. Times are virtual seconds since its opening frame. */
 export interface Recording extends Recorded {
-	readonly timeline: ReadonlyArray<Moment>;
 	readonly mishaps: ReadonlyArray<ThrownMishap>;
-	/** What is stored in the end, if faults were added. */
-	readonly aftermath?: Aftermath;
-	/** The measurements, or undefined if the case's script did not finish. */
+	readonly account: Account;
+	/** When the case's script ended. The players rejoin after that. */
+	readonly scriptEndsAt: number;
+	/** The script's measurements, or undefined if it did not finish. */
 	readonly measured?: Measured;
-	/** When the operation began, and when it ended if that was before the case did. */
-	readonly since?: number;
-	readonly upTo?: number;
-	/** An error that ended a server's thread, or a case without added faults. */
-	readonly failure?: string;
 }
 
 /** A scripted game with a promised outcome and wait. */
@@ -92,7 +89,7 @@ export interface Scenario {
 	readonly title: string;
 	readonly promised: Promised;
 	readonly run: (profile: LatencyProfileName, seed: number, setting?: WorldOptions) => Played;
-	/** Plays the case with added faults (see {@link readMishaps}), and records it for the playground. */
+	/** Plays the case with added faults (see {@link readMishaps}), and records it for the playground. Throws if the case has no opening frame. */
 	readonly record: (profile: LatencyProfileName, seed: number, mishaps: string) => Recording;
 }
 
@@ -125,47 +122,28 @@ export function defineScenario(
 		promised,
 		run: (profile, seed, setting) => {
 			const world = new World({ ...setting, profile, seed });
-			return { measured: measuredOf(world, endingOf(world, body)), timeline: timelineOf(world) };
+			let ending: Ending | undefined;
+			world.run(() => (ending = body(world)));
+			return { measured: measuredOf(world, ending!), timeline: timelineOf(world) };
 		},
 		record: (profile, seed, mishaps) => recordingOf({ profile, seed }, mishaps, body),
 	};
 }
 
 function recordingOf(options: WorldOptions, mishaps: string, body: (world: World) => Ending): Recording {
-	const world = new CaseWorld(options, readMishaps(mishaps));
+	const world = new ShownWorld(options, readMishaps(mishaps));
 	const recorder = new Recorder(world);
-	let ending: Ending | undefined;
 	let measured: Measured | undefined;
-	let aftermath: Aftermath | undefined;
-	const play = (): void => {
-		ending = body(world);
-		measured = measuredOf(world, ending);
-	};
-	const withFaults = (): void => {
-		world.follow(play);
-		aftermath = playAftermath(world);
-	};
-	const [fine, cause] = pcall(() => world.run(mishaps === "" ? play : withFaults));
-	return {
-		...recorder.recorded(),
-		timeline: timelineOf(world),
-		mishaps: world.thrown(),
-		aftermath,
-		measured,
-		since: ending?.since,
-		upTo: ending?.upTo,
-		failure: fine ? undefined : tostring(cause),
-	};
-}
-
-/** Runs `body`. `onEnd` receives its result even if an error in a server's thread fails the run. */
-export function endingOf(world: World, body: (world: World) => Ending, onEnd?: (ending: Ending) => void): Ending {
-	let ending: Ending | undefined;
+	let scriptEndsAt = 0;
+	let evidence: Evidence<never> | undefined;
 	world.run(() => {
-		ending = body(world);
-		onEnd?.(ending);
+		world.follow(() => (measured = measuredOf(world, body(world))));
+		if (world.opening === undefined) error("the playground does not show this case", 0);
+		scriptEndsAt = world.now() - world.opening;
+		evidence = rejoin(world, () => saveAndRead(world));
 	});
-	return ending!;
+	const account = accountOf(world, evidence !== undefined, evidence);
+	return { ...recorder.recorded(world.opening!), mishaps: world.thrown(), account, scriptEndsAt, measured };
 }
 
 function measuredOf(world: World, { outcome, waitSeconds, lostSeconds, since, upTo }: Ending): Measured {

@@ -1,10 +1,10 @@
 import { trade } from "../../src/transaction/trade";
 import { FaultHandle } from "../../kit/cloud/faults";
 import { World } from "../../kit/cloud/world";
-import { askAfterFaults } from "./caseWorld";
-import { allOrNothing } from "./findings";
+import { allOrNothing } from "./operation";
 import { GameData, GameServer, joined, lostSeconds, playOn } from "./game";
 import { Ending, Outcome, defineScenario } from "./scenario";
+import { beginOperation, confirmOperation, openingFrame } from "./shownWorld";
 
 const GROUP = "trade";
 const [A, B, FRIEND] = [1, 2, 3];
@@ -22,20 +22,20 @@ function twoTraders(world: World) {
 		host.earn(profile, 100);
 		host.server.run(() => profile.save()).unwrap();
 	}
+	openingFrame(world, 0.3, "trade");
 	return { host, a, b };
 }
 
 type Traders = ReturnType<typeof twoTraders>;
 
 function pay({ host, a, b }: Traders, id?: string) {
-	// In one case, B passes the coins on to a third player.
-	askAfterFaults<GameData>(host.server.world, ({ stored, loaded }) =>
+	beginOperation<GameData>(host.server.world, ({ stored }) =>
 		allOrNothing("trade", [
 			[stored(A).coins, 100, 100 - PRICE],
-			[stored(B).coins + (loaded.size() > 2 ? stored(FRIEND).coins : 0), 100, 100 + PRICE],
+			[stored(B).coins, 100, 100 + PRICE],
 		]),
 	);
-	return trade(
+	const result = trade(
 		a,
 		b,
 		(mine, yours) => [
@@ -44,6 +44,8 @@ function pay({ host, a, b }: Traders, id?: string) {
 		],
 		{ id },
 	);
+	if (result.success && result.value === "committed") confirmOperation(host.server.world);
+	return result;
 }
 
 /** Loads both traders on a new server. */

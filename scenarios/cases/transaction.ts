@@ -6,10 +6,10 @@ import { MARKER_STORE } from "../../src/recovery/markerStore";
 import { transaction } from "../../src/transaction/transaction";
 import { TransactionOutcome } from "../../src/transaction/options";
 import { World } from "../../kit/cloud/world";
-import { askAfterFaults } from "./caseWorld";
-import { allOrNothing } from "./findings";
+import { allOrNothing } from "./operation";
 import { GameData, GameServer, joined, lostSeconds, playOn } from "./game";
 import { Ending, Outcome, defineScenario } from "./scenario";
+import { beginOperation, confirmOperation, openingFrame } from "./shownWorld";
 
 const GROUP = "transaction";
 const GUILDS = "Guilds";
@@ -97,7 +97,7 @@ function twoPlayers(world: World) {
 
 /** Asks whether player 1 has paid exactly what the bank has got. */
 function askAboutDonation(world: World): void {
-	askAfterFaults<GameData>(world, ({ stored, shared }) =>
+	beginOperation<GameData>(world, ({ stored, shared }) =>
 		allOrNothing("payment", [
 			[stored(1).coins, 100, 100 - PRICE],
 			[shared.get(BANK)!, 0, PRICE],
@@ -129,9 +129,11 @@ function mixedStores(world: World): Ending {
 	const { host, a } = twoPlayers(world);
 	const guild = host.guild();
 	host.server.run(() => guild.fetch()).unwrap();
+	openingFrame(world, 0.3, "payment");
 	const since = world.now();
 	askAboutDonation(world);
 	const result = host.donate(a, guild);
+	if (outcomeOf(result) === "committed") confirmOperation(world);
 	const upTo = world.now();
 	const isMoved = a.data.coins === 100 - PRICE && guild.data?.bank === PRICE;
 	return { outcome: isMoved ? outcomeOf(result) : "refused", waitSeconds: upTo - since, since, upTo };
@@ -143,6 +145,7 @@ function crashAtMarker(effect: "crashBefore" | "crashAfter"): (world: World) => 
 		const { host, a } = twoPlayers(world);
 		const guild = host.guild();
 		playOn(host.server, () => host.play(a));
+		openingFrame(world, 0.3, "payment");
 		const since = world.now();
 		const fault = { service: "DataStore", store: MARKER_STORE, server: host.server, durableOnly: true } as const;
 		const crash = world.faults.add({ ...fault, effect });

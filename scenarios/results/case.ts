@@ -35,18 +35,6 @@ export interface TimelineEntry {
 	readonly text: string;
 }
 
-/** A case's result with one library, as bench/peers/beside.ts reports it. Times are virtual seconds. */
-export interface Beside {
-	readonly library: string;
-	/** The time until the player had loaded again, or undefined if that never happened. */
-	readonly waitSeconds?: number;
-	/** The time until the player's first kick, if any. */
-	readonly kickedAfter?: number;
-	readonly coinsBefore: number;
-	/** Undefined if it is not known. */
-	readonly coinsAfter?: number;
-}
-
 /** The latency profiles of the emulated cloud. */
 export const PROFILES = ["fast", "near", "live"] as const;
 export type Profile = (typeof PROFILES)[number];

@@ -1,3 +1,4 @@
+import type { Account } from "./account.ts";
 import type { Measured, TimelineEntry } from "./case.ts";
 
 /** One call of a service, as kit/cloud/trace.ts has it. Times are virtual seconds. */
@@ -44,15 +45,7 @@ export interface ThrownMishap {
 	readonly hits: number;
 }
 
-/** What is stored at the end of a case with added faults, as scenarios/cases/aftermath.ts reports it. */
-export interface Aftermath {
-	/** A balance without `coins` is not known. */
-	readonly balances: ReadonlyArray<{ readonly owner: string; readonly coins?: number; readonly sword?: number }>;
-	/** The answer to the case's own question, such as whether its trade is whole. */
-	readonly finding?: { readonly isWhole: boolean; readonly text: string };
-}
-
-/** The result of `record` in scenarios/cases/scenario.ts. */
+/** The result of `record` in scenarios/cases/scenario.ts. Times count from the opening frame. */
 export interface Recording {
 	readonly servers: ReadonlyArray<RecordedServer>;
 	readonly calls: ReadonlyArray<RecordedCall>;
@@ -70,11 +63,8 @@ export interface Recording {
 		}>;
 	};
 	readonly endsAt: number;
-	readonly timeline: ReadonlyArray<TimelineEntry>;
 	readonly mishaps: ReadonlyArray<ThrownMishap>;
-	readonly aftermath?: Aftermath;
+	readonly account: Account;
+	readonly scriptEndsAt: number;
 	readonly measured?: Measured;
-	readonly since?: number;
-	readonly upTo?: number;
-	readonly failure?: string;
 }

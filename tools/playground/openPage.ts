@@ -35,6 +35,6 @@ export async function openPage(
 		});
 	}
 	await page.goto(url);
-	await page.locator('.show[data-ready="true"], .problem').first().waitFor({ timeout: 60_000 });
+	await page.locator('.show[aria-busy="false"], .problem').first().waitFor({ timeout: 60_000 });
 	return page;
 }

@@ -5,13 +5,15 @@ import { servePage } from "./build.ts";
 import { startChromium } from "./chromium.ts";
 import { type OpenOptions, openPage } from "./openPage.ts";
 
-const PICTURES: ReadonlyArray<readonly [name: string, query: string, options: OpenOptions]> = [
-	["wide", "?case=crash-play-kept", {}],
-	["inventory", "?case=crash-inventory", {}],
-	["drop", "?case=limited-drop", {}],
-	["wide-dark", "?case=trade-interrupted-3", { dark: true }],
-	["narrow", "?case=transaction-mixed-stores", { width: 360, height: 740 }],
-	["narrow-dark", "?case=other-server-connected", { width: 360, height: 740, dark: true }],
+const WIDE = { width: 1280, height: 800 };
+const PHONE = { width: 390, height: 720 };
+
+const PICTURES: ReadonlyArray<readonly [name: string, id: string, options: OpenOptions]> = [
+	["wide", "crash-play-kept", WIDE],
+	["wide-dark", "other-server-stalling", { ...WIDE, dark: true }],
+	["drop", "limited-drop", WIDE],
+	["phone", "crash-inventory", PHONE],
+	["phone-dark", "crash-play-kept", { ...PHONE, dark: true }],
 ];
 
 /** Saves screenshots of the built playground for a visual review, and returns their folder. */
@@ -21,13 +23,16 @@ export async function takeScreenshots(): Promise<string> {
 	try {
 		const folder = fromRoot("build", "page-pictures");
 		mkdirSync(folder, { recursive: true });
-		for (const [name, query, options] of PICTURES) {
-			const page = await openPage(browser, server.url + query, options, []);
+		for (const [name, id, options] of PICTURES) {
+			const page = await openPage(browser, `${server.url}?case=${id}`, options, []);
+			await page.screenshot({ path: join(folder, `${name}.png`) });
+			await page.getByRole("button", { name: "Crash Server 1" }).click();
+			await page.locator('.outcome:not([data-tone="pending"], :has(td:text-is("…")))').waitFor();
+			await page.screenshot({ path: join(folder, `${name}-end.png`) });
+			await page.getByText("Details").click();
 			await page.locator(".chart svg").waitFor();
-			for (let steps = 0; steps < 14; steps++) await page.keyboard.press("ArrowRight");
-			await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
-			await page.locator(".timeline input").press("End");
-			await page.screenshot({ path: join(folder, `${name}-end.png`), fullPage: true });
+			for (let steps = 0; steps < 6; steps++) await page.keyboard.press("ArrowLeft");
+			await page.screenshot({ path: join(folder, `${name}-details.png`), fullPage: true });
 			await page.close();
 		}
 		return folder;
