@@ -1,4 +1,4 @@
--- Follows "Going back" of docs/from-profilestore.md, and the advice that it replaced.
+-- Follows "Switch back" of docs/from-profilestore.md, and the advice that it replaced.
 local DropInHost = require(script.Parent.dropInHost)
 local Live = require(script.Parent.live)
 local Regulars = require(script.Parent.regulars)
