@@ -89,6 +89,8 @@ const MANUAL = [
 			{ text: "Reference", link: "/reference" },
 			{ text: "Quotas and costs", link: "/quotas" },
 			{ text: "Troubleshooting", link: "/troubleshooting" },
+			{ text: "Error types", link: "/troubleshooting/errors" },
+			{ text: "Kicks", link: "/troubleshooting/kicks" },
 			{ text: "Warnings", link: "/warnings" },
 			{ text: "Upgrading", link: "/upgrading" },
 			{ text: "Changelog", link: "/changelog" },

@@ -2,8 +2,8 @@ import type { DefaultTheme } from "vitepress";
 
 /**
  * The settings of the site's search. A query that is exactly a name, such as `profile.edit`, `edit` or `save_failing`,
- * finds its entry first, and so does a line of output with an error type or a warning code. For that, names are also
- * indexed whole, as terms that start with a sign: `=` for any name, `!` for an error type, and `[` for a warning code.
+ * finds its entry first, and so does a line of output with a code: an error type, a kick's reason or a warning's code.
+ * For that, headings are also indexed whole, as terms that start with a sign: `=` for a name, and `!` for a code.
  *
  * VitePress sends these functions to the browser as text, so they cannot use anything outside themselves.
  */
@@ -11,24 +11,21 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 	options: {
 		tokenize: (text, field) => {
 			const words = text.split(/[\n\r\p{Z}\p{P}]+/u);
-			const marked = (sign: string, pattern: RegExp): Array<string> =>
-				[...new Set(text.match(pattern)?.flatMap((names) => names.split(", ")))].map((name) => sign + name);
-			const withUnderscore = /\b[a-z]+(_[a-z]+)+\b/g;
-			if (field === "titles") return words;
-			// Error types have no heading of their own. They start the items of a list, or the rows of a table.
-			if (field === "text")
-				return [...words, ...marked("=", withUnderscore), ...marked("!", /^[a-z_]+(, [a-z_]+)*(?=: |$)/gm)];
+			if (field === "titles" || field === "text") return words;
 			// Games name the driver as they like, so `playerData:attach()` also means `attach`.
 			const parts = text
 				.trim()
 				.replace(/(\.new)?\(.*$|\.new$/, "")
 				.split(/[.:]/);
-			const names = [parts.join("."), parts.at(-1)!].map((name) => `=${name}`);
-			if (field === "title") return [...words, ...new Set(names), ...marked("[", /^[a-z_]+$/g)];
-			// This is a query. In it, a single word is taken for an error type only if it is set apart.
-			const types = marked("!", /(?<=^\s*|[("'`]|: )[a-z]+(?=[)"'`]|\.?\s*$)|\b[a-z]+(_[a-z]+)+\b/g);
-			const code = marked("[", /(?<=\[)[a-z_]+(?=\])/g).slice(-1);
-			return [...words, ...new Set([...names, ...marked("=", withUnderscore)]), ...types, ...code];
+			// A sentence ends with an empty part, and a bare `=` would match every signature.
+			const names = [...new Set([parts.join("."), parts.at(-1)])].filter(Boolean).map((name) => `=${name}`);
+			if (field === "title") return [...words, ...names, ...(/^[a-z_]+$/.test(text) ? [`!${text}`] : [])];
+			// This is a query. A warning can name other codes before its own, which comes last and in brackets. Elsewhere,
+			// a single word is taken for a code only if it is set apart.
+			const codes =
+				text.match(/(?<=\[)[a-z_]+(?=\])/g)?.slice(-1) ??
+				text.match(/(?<=^\s*|[("'`]|: )[a-z]+(?=[)"'`]|\.?\s*$)|\b[a-z]+(_[a-z]+)+\b/g);
+			return [...words, ...names, ...[...new Set(codes)].map((code) => `!${code}`)];
 		},
 	},
 	searchOptions: {
@@ -44,20 +41,21 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 				: term.toLowerCase().replace("canceled", "cancelled"),
 		boostTerm: (term) => {
 			// A code outweighs all the other words of a pasted line.
-			if (/^[![]/.test(term)) return 1000;
+			if (term.startsWith("!")) return 1000;
 			// Most questions contain these words, whatever their subject.
 			return /^(data|datastores?|players?)$/.test(term) ? 0.5 : 1;
 		},
 		// Fuzzy matching would find "callback" for "rollback".
 		fuzzy: false,
 		// As prefixes, "profile" and "data" would match ProfileStore and DataStore.
-		prefix: (term) => !/^([=![]|profile$|data$)/.test(term),
+		prefix: (term) => !/^([=!]|profile$|data$)/.test(term),
 		boostDocument: (id, term, fields) => {
 			const address = String(id);
-			// A warning's text can name an error type, so its code counts for more.
-			if (term.startsWith("[")) return address.includes("/warnings.") ? 1000 : 0;
-			if (term.startsWith("!"))
-				return address.endsWith("#errortype") ? 20 : address.endsWith("#errors-of-calls") ? 1 : 0;
+			if (term.startsWith("!")) {
+				// A kick can be named after an error or a warning, which the server's output shows instead.
+				if (address.includes("/troubleshooting/kicks.")) return 20;
+				return /\/(troubleshooting\/|warnings\.)/.test(address) ? 50 : 0;
+			}
 			if (!term.startsWith("=")) {
 				// Guides rank above generated pages and internals, which repeat the same words many times.
 				if (/\/(api\/|internals\/|reference\/|warnings\.)/.test(address)) return 0.2;
@@ -68,7 +66,7 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 				// The drop-in's sections repeat subjects of the manual, for fewer readers.
 				return address.includes("/from-profilestore.") ? 0.8 : 1;
 			}
-			if (!/\/(reference\/|warnings\.)/.test(address)) return 0;
+			if (!address.includes("/reference/")) return 0;
 			// These pages repeat names of the driver and the profile.
 			return /\/reference\/(lockless|kit|chaos)\./.test(address) ? 20 : 50;
 		},

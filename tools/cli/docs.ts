@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
+import { generateEntryPages } from "../docs/entryPages.ts";
 import { generateReference } from "../docs/reference.ts";
 import { buildSite, serveSite } from "../docs/site.ts";
-import { generateWarningsPage, WARNINGS_PAGE } from "../docs/warnings.ts";
 import { textOf } from "../lib/failure.ts";
 import { print } from "../lib/report.ts";
 import { fromRoot } from "../lib/root.ts";
@@ -11,7 +11,7 @@ import { runTestFile } from "../suite/run.ts";
 const USAGE = `npm run docs              builds the manual as a site, with the API reference and the playground
 npm run docs -- --serve   also serves it on this computer, until Ctrl+C
 npm run docs -- --check   also tests its search and tabs in Chromium
-npm run docs -- --write   only generates the reference and docs/warnings.md from the source`;
+npm run docs -- --write   only generates the reference and the pages of errors, kicks and warnings`;
 
 const { values } = readArguments(USAGE, {
 	serve: { type: "boolean" },
@@ -20,8 +20,7 @@ const { values } = readArguments(USAGE, {
 });
 
 if (values.write === true) {
-	writeFileSync(WARNINGS_PAGE, generateWarningsPage());
-	for (const [page, text] of generateReference()) writeFileSync(fromRoot(page), text);
+	for (const [page, text] of [...generateEntryPages(), ...generateReference()]) writeFileSync(fromRoot(page), text);
 	process.exit(0);
 }
 

@@ -36,7 +36,16 @@ const within = (folder: string, ending: string): Array<string> =>
 
 /** The pages of the documentation, from the repository's root. */
 export function pages(): ReadonlyArray<string> {
-	const folders = ["docs", "docs/reference", "docs/internals", "example", WINDOW_FOLDER, "kit", "server"];
+	const folders = [
+		"docs",
+		"docs/reference",
+		"docs/troubleshooting",
+		"docs/internals",
+		"example",
+		WINDOW_FOLDER,
+		"kit",
+		"server",
+	];
 	return ["README.md", ...folders.flatMap((folder) => within(folder, ".md"))];
 }
 

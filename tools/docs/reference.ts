@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import ts from "typescript";
 import { fromRoot } from "../lib/root.ts";
 import { LuauTypeWriter } from "../release/luauTypes.ts";
-import { EXAMPLES, PAGES, type Source } from "./referenceEntries.ts";
+import { CITED_PAGES, EXAMPLES, PAGES, type Source } from "./referenceEntries.ts";
 import { constructorSignatures, signaturesOf } from "./signatures.ts";
 
 const GENERATED =
@@ -12,7 +12,7 @@ const CONVENTIONS = `In a signature, \`T\` is the type of your data. \`DeepReado
 
 A call that can fail returns a [\`Result\`](reference/types.md#result). Check \`success\`, then read \`value\` or \`error\`, or call \`unwrap()\` to get the value or throw. Events have \`Connect\`, \`Once\` and \`Wait\`, as well as \`connect\` and \`once\`.
 
-The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. On the site, TypeScript API in the sidebar documents every export. [Warnings](warnings.md) lists the warning codes.`;
+The package also exports Baton's building blocks, which few games need: \`Handoff\`, \`MemoryDriver\`, \`MessageDriver\`, \`Scheduler\`, \`Signal\`, \`robloxPlatform\` and \`plainKernel\`. On the site, TypeScript API in the sidebar documents every export. [Troubleshooting](troubleshooting.md) leads to the cause and fix of each error, kick and warning.`;
 
 /** Returns a declaration's doc comment as Markdown without its examples, or undefined if it is not for users. */
 function markdownOf(node: ts.NamedDeclaration): string | undefined {
@@ -25,7 +25,10 @@ function markdownOf(node: ts.NamedDeclaration): string | undefined {
 		.replace(/\{@link (\S+)\}/g, "`$1`")
 		.trim()
 		.replace(/(?<!\n)\n(?!\n|- ) */g, " ")
-		.replace(/^(?!- )(.+)\n- /gm, "$1\n\n- ");
+		.replace(/^(?!- )(.+)\n- /gm, "$1\n\n- ")
+		.replace(/"([^"]+)" in the manual/g, (words, title: string) =>
+			title in CITED_PAGES ? `[${title}](../${CITED_PAGES[title]})` : words,
+		);
 }
 
 /** Returns the declarations of a name in a file, which are several if it has overloads. */

@@ -169,7 +169,7 @@ export const PAGES: Readonly<Record<string, ReferencePage>> = {
 	},
 	errors: {
 		title: "Errors and monitoring",
-		summary: "the types and fields of errors, `health`, `onWarning` and `onMetric`",
+		summary: "the fields of errors, `health`, `onWarning` and `onMetric`",
 		sections: {
 			Errors: [
 				["src/errors#ErrorType"],
@@ -222,6 +222,12 @@ editing(change: (all: Array<Draft<T>>) => boolean, path?: EditPath)
 editing(change: (data: Draft<T>, message: M) => false | void, path?: EditPath)
 // For a product:
 editing(change: (data: Draft<T>, info: ReceiptInfo) => boolean, path?: EditPath)`,
+};
+
+/** The pages that the reference links to where a doc comment says `"Title" in the manual`, by that title. */
+export const CITED_PAGES: Readonly<Record<string, string>> = {
+	"Error types": "troubleshooting/errors.md",
+	"Why a player is kicked": "troubleshooting/kicks.md",
 };
 
 /** The page or section with an example of each main call. */

@@ -2,10 +2,7 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import MiniSearch from "minisearch";
 import { SEARCH } from "../../docs/.vitepress/search.mts";
-import { fromRoot } from "../lib/root.ts";
-import { readWarnings } from "./warnings.ts";
-
-const ERRORS = "reference/errors.html#errortype";
+import { expectedSearches } from "./expectedSearches.ts";
 
 /** Loads the index of a built site, with the settings that VitePress's search box adds. */
 async function loadIndex(folder: string): Promise<MiniSearch> {
@@ -21,32 +18,13 @@ async function loadIndex(folder: string): Promise<MiniSearch> {
 	});
 }
 
-function errorTypes(): Array<string> {
-	const [union] = /(?<=export type ErrorType =)[^;]+/.exec(readFileSync(fromRoot("src", "errors.ts"), "utf8"))!;
-	return union.match(/\w+/g)!;
-}
-
-/** Returns queries for each error type and warning code, each with the entry that it must find first. */
-function queries(): Array<readonly [query: string, entry: string]> {
-	const types = errorTypes();
-	const ofErrors = types
-		.flatMap((type) => [type, `The trade was not confirmed (${type}).`, `Could not load Player_7: ${type}`])
-		.map((query) => [query, ERRORS] as const);
-	const ofWarnings = [...readWarnings().values()].flat().flatMap(({ code, cause, fix }) => {
-		// The text stands for a message. It has the words of other entries, and may name other codes.
-		const line = `12:03:44.120  Baton: PlayerData/Player_7: ${cause} ${fix} [${code}]  -  Server`;
-		// A name that is also an error type means the error, unless it is in brackets.
-		const forms = [line, `[${code}]`, ...(types.includes(code) ? [] : [code])];
-		return forms.map((query) => [query, `warnings.html#${code}`] as const);
-	});
-	return [...ofErrors, ...ofWarnings];
-}
-
-/** Returns the searches for an error or a warning that a built site does not answer with its entry first. */
+/** Returns the built site's searches that do not list the expected sections first. */
 export async function searchMisses(folder: string, base: string): Promise<Array<string>> {
 	const index = await loadIndex(folder);
-	return queries().flatMap(([query, entry]) => {
-		const first = String(index.search(query)[0]?.id ?? "nothing");
-		return first === base + entry ? [] : [`"${query}" finds ${first} instead of ${entry}`];
+	return expectedSearches().flatMap(([query, ...sections]) => {
+		const results = index.search(query).slice(0, sections.length);
+		const found = results.map(({ id }) => String(id).slice(base.length)).join(", ");
+		const expected = sections.join(", ");
+		return found === expected ? [] : [`"${query}" finds ${found || "nothing"} instead of ${expected}`];
 	});
 }

@@ -10,6 +10,7 @@ const FIRST_RESULTS = {
 	dupe: "how-it-works",
 	rollback: "support",
 	GDPR: "support",
+	"player gets kicked": "troubleshooting/kicks",
 	"session lock": "how-it-works",
 	"data loss": "outages",
 	outage: "outages",
@@ -59,10 +60,13 @@ const FIRST_ENTRIES = {
 	maxBytes: "options.html#maxbytes",
 	"playerData:attach": "driver.html#driverattach",
 	DataDriver: "driver.html#datadrivernew",
-	inbox_full: "errors.html#errortype",
+	inbox_full: "troubleshooting/errors.html#inbox_full",
 	save_failing: "warnings.html#save_failing",
-	busy: "errors.html#errortype",
-	canceled: "errors.html#errortype",
+	busy: "troubleshooting/errors.html#busy",
+	canceled: "troubleshooting/errors.html#cancelled",
+	server_froze: "troubleshooting/kicks.html#server_froze",
+	"Your data could not be loaded. Nothing was changed. Please tell the developers of this game.":
+		"troubleshooting/kicks.html#your-data-could-not-be-loaded-nothing-was-changed-please-tell-the-developers-of-this-game",
 	"Baton: Player_7 could not be saved, and the server keeps trying. [save_failing]": "warnings.html#save_failing",
 };
 
@@ -94,11 +98,6 @@ test("a search for a name lists its entry first", async () => {
 	for (const name of Object.keys(FIRST_ENTRIES))
 		found[name] = (await firstResult(page, site.url, name)).replace("reference/", "");
 	assert.deepEqual(found, FIRST_ENTRIES);
-});
-
-test("a search for canceled also lists the advice on cancelled", async () => {
-	await firstResult(page, site.url, "canceled");
-	assert.equal(await page.locator("a.result").nth(1).getAttribute("href"), "/troubleshooting.html#errors-of-calls");
 });
 
 test("an unknown address gets the site's 404 page", async () => {
