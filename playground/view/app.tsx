@@ -25,7 +25,7 @@ export function App() {
 		<>
 			<header>
 				<h1>Crash a server yourself</h1>
-				{IS_ON_SITE && <a href="../index.html">Baton's manual</a>}
+				{IS_ON_SITE && <a href="../getting-started.html">Back to the manual</a>}
 				<p class="quiet">See what a player keeps with Baton, and with other DataStore libraries.</p>
 			</header>
 			<main>

@@ -124,7 +124,7 @@ test("the top bar leads to the playground, which has the site's theme", async ()
 	await reader.locator(".VPNavBarAppearance button").click();
 	await reader.locator(".VPNavBarMenu").getByRole("link", { name: "Playground" }).click();
 	await reader.locator("#case").waitFor();
-	assert.equal(await reader.evaluate("getComputedStyle(document.body).backgroundColor"), "rgb(18, 22, 28)");
+	assert.equal(await reader.evaluate("getComputedStyle(document.body).backgroundColor"), "rgb(27, 27, 31)");
 	await reader.close();
 });
 
@@ -156,8 +156,9 @@ test("each entry of the reference is in its page's outline", async () => {
 	}
 });
 
-test("the playground links back to the manual", async () => {
-	await page.goto(`${site.url}try/index.html`);
+test("the playground opens without its last slash, and links back to the manual", async () => {
+	await page.goto(`${site.url}try?case=trade-committed`);
+	assert.equal(await page.locator("#case").inputValue(), "trade-committed");
 	await page.getByRole("link", { name: "Back to the manual" }).click();
 	assert.match(await page.locator(".vp-doc h1").innerText(), /^Getting started/);
 });

@@ -9,14 +9,16 @@ const SHARES = [0, 0.07, 0.25, 0.5, 1];
 /** Plays 40 servers first, and then the same as `crash-inventory`. */
 const SLOW_CASE = "crash-after-many-servers";
 
-describe("the playground's claims match the stored records", { concurrency: 2 }, () => {
+describe("the playground's claims match the stored records", () => {
 	for (const { id, isCompared } of groups.flatMap(({ cases }) => cases)) {
 		test(`${id}, after each fault at the opening frame and at later moments`, async () => {
 			const [plain] = await record(id, []);
 			const shares = id === SLOW_CASE ? [0] : SHARES;
 			const runs = [[], ...shares.flatMap((share) => pressesAt(plain!, share * endOf(plain!)))];
 			await checkClaims(id, plain!, runs);
-			if (isCompared === true) await checkComparison(id, runs);
+			// Each of these runs waits half an hour for a lock of Lapis, so the later moments get only their crashes.
+			const later = pressesAt(plain!, endOf(plain!) / 2).filter(([fault]) => fault!.startsWith("crash"));
+			if (isCompared === true) await checkComparison(id, [[], ...pressesAt(plain!, 0), ...later]);
 		});
 	}
 
