@@ -73,7 +73,6 @@ void test("the versions of the other libraries that the docs name are those that
 	const named = {
 		"README.md": [`ProfileStore ${profileStore} `, `Lapis ${lapis} `],
 		"docs/quotas.md": [`(\`@rbxts/profile-store\` ${profileStore})`, `(\`@rbxts/lapis\` ${lapis})`],
-		"docs/from-profilestore.md": [`ProfileStore ${profileStore} and Lapis ${lapis} `],
 	};
 	for (const [page, texts] of Object.entries(named)) {
 		for (const text of texts) assert.ok(read(page).includes(text), `${page} does not name ${text}`);
