@@ -38,7 +38,7 @@ export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 		look: ({ ann, bob }) => [ann.coins, ann.pets.size(), bob.coins, bob.pets.size()],
 		wanted: [5, 0, 95, 1],
 	},
-	buySword: { ann: { coins: 15 }, look: ({ ann }) => [ann.coins, ann.items.size()], wanted: [5, 1] },
+	buyRex: { ann: { coins: 15 }, look: ({ ann }) => [ann.coins, ann.pets.size()], wanted: [5, 1] },
 	earn: { look: ({ ann, clicks }) => [ann.coins - 10 * clicks], wanted: [0] },
 	sellById: {
 		ann: { pets: [{ id: "Rex" }, { id: "Max" }] },
@@ -70,7 +70,7 @@ export const DOC_SCENES: Readonly<Record<string, Scene>> = {
 				listing.save().unwrap();
 			}),
 		mayWait: true,
-		look: ({ ann, bob, listed }) => [ann.coins, ann.items.size(), bob.coins, listed],
+		look: ({ ann, bob, listed }) => [ann.coins, ann.pets.size(), bob.coins, listed],
 		wanted: [70, 1, 30, -1],
 	},
 	receipts: coinPack,

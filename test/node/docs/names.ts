@@ -1,22 +1,21 @@
 import { sampleWith } from "../../../tools/docs/blocks.ts";
 
-/** Declares the names that the documentation's code uses without making them. */
+/**
+ * Declares the names that the documentation's code uses without making them. Readers paste samples into the tutorial's
+ * game, so its players have only the tutorial's fields. A sample that needs others must declare them.
+ */
 export const NAMES = `
 import { DataDriver, LocklessProfile, Message, Profile } from "@rbxts/baton";
 
-interface Wallet {
+interface TutorialData {
 	readonly coins: number;
-}
-
-interface Trader extends Wallet {
-	readonly items: ReadonlyArray<string>;
+	readonly pets: ReadonlyArray<string>;
 }
 
 declare global {
-	const playerData: DataDriver<Wallet>;
-	const profile: Profile<Wallet>;
-	const buyer: Profile<Trader>;
-	const hero: Profile<{ readonly steps: number; readonly zone: string }>;
+	const playerData: DataDriver<TutorialData>;
+	const profile: Profile<TutorialData>;
+	const buyer: Profile<TutorialData>;
 	const guild: LocklessProfile<{ readonly bank: number }>;
 	const listing: LocklessProfile<{ readonly seller: number; readonly price: number; readonly item?: string }>;
 	const payment: Message<number>;
