@@ -1,12 +1,10 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
 import { fromRoot } from "../lib/root.ts";
-import { pages, SAMPLE_LANGUAGES, sampleNameOf } from "./blocks.ts";
+import { pages, sampleNameOf } from "./blocks.ts";
 
 /** The site's source. It joins the manual and the packages' guides, which lie in several folders of the repository. */
 export const SITE_SOURCE = fromRoot("build", "site");
-
-const LABELS = { ts: "TypeScript", luau: "Luau" };
 
 /** A link from a page to a file of code. Both paths are from the repository's root. */
 export interface CodeLink {
@@ -19,9 +17,9 @@ export interface CodeLink {
 const read = (file: string): string => readFileSync(fromRoot(file), "utf8").replaceAll("\r\n", "\n");
 const sourcePages = (): Array<string> => pages().filter((page) => page !== "README.md");
 
-/** Returns where a file of the repository is in the site's source. A file of code shares its page with its twin. */
+/** Returns where a file of the repository is in the site's source. A file of code gets a page of its own. */
 export function sitePathOf(file: string): string {
-	if (!file.endsWith(".md")) return `${sampleNameOf(file).replaceAll(".", "-")}-code.md`;
+	if (!file.endsWith(".md")) return `${file.toLowerCase().replaceAll(".", "-")}.md`;
 	return file.replace(/^docs\//, "").replace(/README\.md$/, "index.md");
 }
 
@@ -49,26 +47,24 @@ export function codeLinks(): Array<CodeLink> {
 	);
 }
 
-/** Returns the page for the links to one file and its twin. It shows the code, and leads back to where they are. */
-function codePage(links: ReadonlyArray<CodeLink>): string {
-	const files = SAMPLE_LANGUAGES.flatMap((language) => {
-		const file = links.find((link) => link.file.endsWith(`.${language}`))?.file;
-		return file === undefined ? [] : [{ file, language }];
-	});
-	const sections = links.map(({ page, heading, file }) => {
-		const anchor = heading.toLowerCase().match(/\w+/g)!.join("-");
-		return `[${heading}](${siteLink(file, page)}#${anchor})`;
-	});
-	const blocks = files.map(({ file, language }) => {
-		const label = files.length > 1 ? `**${LABELS[language]}**\n\n` : "";
-		return `${label}\`\`\`${language}\n${read(file)}\`\`\``;
-	});
+/** Returns the page of a file of code. It shows the code, and leads to its twin and back to each link to the file. */
+function codePage(file: string, links: ReadonlyArray<CodeLink>): string {
+	const sections = links
+		.filter((link) => link.file === file)
+		.map(({ page, heading }) => {
+			const anchor = heading.toLowerCase().match(/\w+/g)!.join("-");
+			return `[${heading}](${siteLink(file, page)}#${anchor})`;
+		});
+	const twin = links.find((link) => link.file !== file && sampleNameOf(link.file) === sampleNameOf(file))?.file;
+	const toTwin =
+		twin === undefined ? "" : ` In the other language, it is [${posix.basename(twin)}](${siteLink(file, twin)}).`;
 	return `${[
-		// The sidebar does not list the page, so its first entry would count as the next one.
-		"---\nprev: false\nnext: false\n---",
-		`# ${files.map(({ file }) => posix.basename(file)).join(" and ")}`,
-		`Back to ${[...new Set(sections)].join(" or ")}.`,
-		...blocks,
+		// The sidebar does not list the page, so its first entry would count as the next one. The page has no
+		// outline, so the code gets that room.
+		"---\nprev: false\nnext: false\naside: false\n---",
+		`# ${posix.basename(file)}`,
+		`Back to ${[...new Set(sections)].join(" or ")}.${toTwin}`,
+		`\`\`\`${posix.extname(file).slice(1)}\n${read(file)}\`\`\``,
 	].join("\n\n")}\n`;
 }
 
@@ -76,8 +72,7 @@ function codePage(links: ReadonlyArray<CodeLink>): string {
 export function sitePages(): Map<string, string> {
 	const texts = new Map(sourcePages().map((page) => [sitePathOf(page), withSiteLinks(page)]));
 	const links = codeLinks();
-	for (const path of new Set(links.map(({ file }) => sitePathOf(file))))
-		texts.set(path, codePage(links.filter(({ file }) => sitePathOf(file) === path)));
+	for (const { file } of links) texts.set(sitePathOf(file), codePage(file, links));
 	return texts;
 }
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { withCodeGroups } from "../../../docs/.vitepress/codeGroups.mts";
-import { blocksIn, pages, SAMPLE_LANGUAGES, sampleFiles, sampleNameOf } from "../../../tools/docs/blocks.ts";
+import { blocksIn, blocksOf, pages, SAMPLE_LANGUAGES, sampleFiles, sampleNameOf } from "../../../tools/docs/blocks.ts";
 import { codeLinks, sitePages, sitePathOf } from "../../../tools/docs/sitePages.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
 
@@ -11,7 +11,6 @@ const WITHOUT_TWIN = [
 	{ page: "example/state-stores.md", has: "@rbxts/reflex", reason: "It is for Reflex's roblox-ts package." },
 	{ page: "example/state-stores.md", has: "@rbxts/charm", reason: "It is for Charm's roblox-ts package." },
 	{ page: "example/wrappers.md", has: "profileservice/globals", reason: "Only TypeScript imports types by name." },
-	{ page: "example/wrappers.md", has: "return require(", reason: "It replaces a module of a Luau wrapper." },
 ];
 
 /** Returns the samples of a page's text that the site does not show as tabs. */
@@ -53,16 +52,23 @@ void test("every sample file has a twin, and each section that links to one link
 	}
 });
 
-void test("the site shows both files of a sample as tabs, with a link back and no next page", () => {
+void test("the site shows each sample file alone, with links to its twin and back, and no next page", () => {
 	const site = sitePages();
 	for (const file of sampleFiles()) {
-		const page = withCodeGroups(site.get(sitePathOf(file))!);
-		assert.match(page, /^---\nprev: false\nnext: false\n---\n[^]*^::: code-group$/m);
-		assert.ok(page.includes(readFileSync(fromRoot(file), "utf8").replaceAll("\r\n", "\n")), file);
+		const page = site.get(sitePathOf(file))!;
+		assert.match(page, /^---\nprev: false\nnext: false\naside: false\n---\n/);
+		assert.deepEqual(
+			SAMPLE_LANGUAGES.flatMap((language) => blocksOf(file, page, language)).map(({ code }) => code),
+			[readFileSync(fromRoot(file), "utf8").replaceAll("\r\n", "\n").trimEnd()],
+		);
 	}
-	assert.match(site.get("example/saveslots-code.md")!, /^Back to \[Save slots\]\(recipes\.md#save-slots\)\.$/m);
-	assert.match(site.get("sessions.md")!, /\(example\/src\/server\/teleport-code\.md\)/);
-	assert.match(site.get("example/src/server/teleport-code.md")!, /\(\.\.\/\.\.\/\.\.\/sessions\.md#teleports\)/);
+	assert.match(site.get("example/trade-window/index.md")!, /\[`Swap\.luau`\]\(swap-luau\.md\)/);
+	assert.match(
+		site.get("example/saveslots-ts.md")!,
+		/^Back to \[Save slots\]\(recipes\.md#save-slots\)\. .*\[saveSlots\.luau\]\(saveslots-luau\.md\)\.$/m,
+	);
+	assert.match(site.get("sessions.md")!, /\(example\/src\/server\/teleport-ts\.md\)/);
+	assert.match(site.get("example/src/server/teleport-ts.md")!, /\(\.\.\/\.\.\/\.\.\/sessions\.md#teleports\)/);
 });
 
 void test("no sample has a user id so small that a set of such ids would pass for an array", () => {
