@@ -3,11 +3,13 @@ import { getScrollOffset } from "vitepress";
 /** The name under which the browser remembers the reader's language. */
 const STORED = "baton-language";
 
-/** Shows the tab of this title in every group that has one. */
+/**
+ * Shows the tab of this title in every group that has one. It also clicks a tab that is already checked, because after
+ * Back the browser restores the checked tabs, and VitePress changes the code only on a click.
+ */
 function show(title: string): void {
 	for (const label of document.querySelectorAll<HTMLLabelElement>(".vp-code-group label")) {
-		const input = label.control as HTMLInputElement | null;
-		if (label.textContent?.trim() === title && input?.checked === false) input.click();
+		if (label.textContent?.trim() === title) label.control?.click();
 	}
 }
 

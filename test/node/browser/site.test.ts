@@ -3,6 +3,7 @@ import { after, test } from "node:test";
 import type { Page } from "playwright-core";
 import { PAGES } from "../../../tools/docs/referenceEntries.ts";
 import { buildSite, serveSite } from "../../../tools/docs/site.ts";
+import { sitePages } from "../../../tools/docs/sitePages.ts";
 import { startChromium } from "../../../tools/playground/chromium.ts";
 
 /** The page that the site's search must list first for each term. */
@@ -184,4 +185,56 @@ test("with Luau remembered, a link to an entry shows its heading below the top b
 	await page.goto(`${site.url}reference/driver.html#drivererase`, { waitUntil: "networkidle" });
 	const { y } = (await page.locator("#drivererase").boundingBox())!;
 	assert.ok(y > 64 && y < 200, `the heading is at ${y} pixels`);
+});
+
+test("after Back from the playground, the code is in the chosen language", async () => {
+	const reader = await browser.newPage();
+	await reader.goto(`${site.url}editing.html`, { waitUntil: "networkidle" });
+	await reader.locator(".vp-code-group label", { hasText: "Luau" }).first().click();
+	await reader.locator(".VPNavBarMenu").getByRole("link", { name: "Playground" }).click();
+	await reader.waitForURL(/\/try\//);
+	await reader.goBack({ waitUntil: "networkidle" });
+	const shown = await reader.locator(".vp-code-group .active .lang").allTextContents();
+	assert.deepEqual(new Set(shown), new Set(["luau"]));
+	await reader.close();
+});
+
+test("on a laptop, no code runs off the edge", async () => {
+	const laptop = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+	const tooWide = new Array<string>();
+	for (const [name, text] of sitePages()) {
+		if (!text.includes("```")) continue;
+		await laptop.goto(site.url + name.replace(/md$/, "html"));
+		await laptop.addStyleTag({ content: ".vp-code-group .blocks > div { display: block !important }" });
+		const overflows = await laptop.evaluate<Array<number>>(
+			`[...document.querySelectorAll(".vp-doc pre")].map((code) => code.scrollWidth - code.clientWidth)`,
+		);
+		assert.ok(overflows.length > 0, `${name} shows no code`);
+		if (overflows.some((pixels) => pixels > 0)) tooWide.push(name);
+	}
+	assert.deepEqual(tooWide, []);
+	await laptop.close();
+});
+
+test("every picture follows the site's theme, whatever the system's is", async () => {
+	const names = [...sitePages()].filter(([, text]) => /!\[|<img/.test(text)).map(([name]) => name);
+	assert.ok(names.includes("how-it-works.md"));
+	for (const colorScheme of ["light", "dark"] as const) {
+		const reader = await browser.newPage({ colorScheme });
+		for (const name of names) {
+			await reader.goto(site.url + name.replace(/md$/, "html"), { waitUntil: "networkidle" });
+			// The page's own background changes with the theme, and would show through a picture that does not.
+			await reader.addStyleTag({ content: ".vp-doc img { background: gray }" });
+			for (const picture of await reader.locator(".vp-doc img").all()) {
+				const before = await picture.screenshot();
+				await reader.evaluate('document.documentElement.classList.toggle("dark")');
+				await reader.waitForLoadState("networkidle");
+				assert.ok(
+					!before.equals(await picture.screenshot()),
+					`${await picture.getAttribute("src")} stays the same`,
+				);
+			}
+		}
+		await reader.close();
+	}
 });
