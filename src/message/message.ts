@@ -23,7 +23,9 @@ export interface Message<M> {
 	 *
 	 * Returns `"applied"` if the data has been changed and saved, or `"queued"` if the message is stored for the
 	 * player. A queued message is applied within three seconds if the player is online, or else at the next join,
-	 * before your code sees the data. Messages from one server to one player arrive in order.
+	 * before your code sees the data. If the sender crashes or MessagingService fails before the player's server is
+	 * notified, the message waits for that server's next write of the record, which can take about seven minutes.
+	 * Messages from one server to one player arrive in order.
 	 *
 	 * Errors after which nothing was sent: `invalid_data` if the message cannot be stored or exceeds 4 KB,
 	 * `inbox_full`, `invalid_key` (also for a user id in a string), `invalid_record`, `profile_locked` by a server with
