@@ -40,7 +40,7 @@ export function Stage({ account, servers, at, onCrash }: Props) {
 							if (state === "running" && detail < 2) onCrash(name);
 						}}
 					>
-						Crash {named(name)}
+						{state === "running" ? `Crash ${named(name)}` : state === "crashed" ? "Crashed" : "Closed"}
 					</button>
 				</div>
 			))}
@@ -49,7 +49,7 @@ export function Stage({ account, servers, at, onCrash }: Props) {
 	);
 }
 
-const STATES = { playing: "", waiting: "", crashed: "disconnected", kicked: "kicked", left: "offline" };
+const STATES = { playing: "", waiting: "", crashed: "cut off", kicked: "kicked", left: "offline" };
 
 function Player({ user, now, at }: { readonly user: number; readonly now: Whereabouts; readonly at: number }) {
 	const { state, coins = 0, sword, waitsSince = at } = now;

@@ -13,6 +13,7 @@ const PICTURES: ReadonlyArray<readonly [name: string, id: string, options: OpenO
 	["wide-dark", "other-server-stalling", { ...WIDE, dark: true }],
 	["drop", "limited-drop", WIDE],
 	["phone", "crash-inventory", PHONE],
+	["phone-three", "crash-second-player", { ...PHONE, width: 360 }],
 	["phone-dark", "crash-play-kept", { ...PHONE, dark: true }],
 ];
 
@@ -26,7 +27,7 @@ export async function takeScreenshots(): Promise<string> {
 		for (const [name, id, options] of PICTURES) {
 			const page = await openPage(browser, `${server.url}?case=${id}`, options, []);
 			await page.screenshot({ path: join(folder, `${name}.png`) });
-			await page.getByRole("button", { name: "Crash Server 1" }).click();
+			await page.locator('.server:has(.player[data-state="playing"]) .crash').first().click();
 			await page.locator('.outcome:not([data-tone="pending"], :has(td:text-is("…")))').waitFor();
 			await page.screenshot({ path: join(folder, `${name}-end.png`) });
 			await page.getByText("Details").click();

@@ -188,6 +188,8 @@ test("no request covers a heading", async () => {
 test("each word says what it means: with the focus, after a tap, under the pointer", async () => {
 	const page = await open("?case=trade-interrupted-4", PHONE);
 	await openDetails(page);
+	// Scrolling would bring other words under the pointer.
+	await page.mouse.move(0, 0);
 	const meaning = page.locator(".meaning:not([hidden])");
 	const all = page.locator(".word-term");
 	assert.ok((await all.count()) > 10);

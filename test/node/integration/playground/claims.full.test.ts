@@ -1,4 +1,4 @@
-import { describe, test } from "node:test";
+import { test } from "node:test";
 import { groups } from "../../../../playground/cases.ts";
 import { endOf } from "../../../../playground/scene/moments.ts";
 import { pressesAt, record } from "./runs.ts";
@@ -9,29 +9,27 @@ const SHARES = [0, 0.07, 0.25, 0.5, 1];
 /** Plays 40 servers first, and then the same as `crash-inventory`. */
 const SLOW_CASE = "crash-after-many-servers";
 
-describe("the playground's claims match the stored records", () => {
-	for (const { id, isCompared } of groups.flatMap(({ cases }) => cases)) {
-		test(`${id}, after each fault at the opening frame and at later moments`, async () => {
-			const [plain] = await record(id, []);
-			const shares = id === SLOW_CASE ? [0] : SHARES;
-			const runs = [[], ...shares.flatMap((share) => pressesAt(plain!, share * endOf(plain!)))];
-			await checkClaims(id, plain!, runs);
-			// Each of these runs waits half an hour for a lock of Lapis, so the later moments get only their crashes.
-			const later = pressesAt(plain!, endOf(plain!) / 2).filter(([fault]) => fault!.startsWith("crash"));
-			if (isCompared === true) await checkComparison(id, [[], ...pressesAt(plain!, 0), ...later]);
-		});
-	}
+for (const { id, isCompared } of groups.flatMap(({ cases }) => cases)) {
+	test(`the claims on ${id} match the stored records, after each fault at the opening frame and at later moments`, async () => {
+		const [plain] = await record(id, []);
+		const shares = id === SLOW_CASE ? [0] : SHARES;
+		const runs = [[], ...shares.flatMap((share) => pressesAt(plain!, share * endOf(plain!)))];
+		await checkClaims(id, plain!, runs);
+		// Each of these runs waits half an hour for a lock of Lapis, so the later moments get only their crashes.
+		const later = pressesAt(plain!, endOf(plain!) / 2).filter(([fault]) => fault!.startsWith("crash"));
+		if (isCompared === true) await checkComparison(id, [[], ...pressesAt(plain!, 0), ...later]);
+	});
+}
 
-	for (const id of ["crash-play-kept", "trade-committed", "transaction-mixed-stores", "limited-drop"]) {
-		test(`${id}, after a second fault while the players rejoin`, async () => {
-			const first = ["crash.S1@0.8"];
-			const [once] = await record(id, first);
-			const moments = [0.8, ...[8, 1, 0.4, 0].map((early) => endOf(once!) - early)];
-			await checkClaims(
-				id,
-				once!,
-				moments.flatMap((at) => pressesAt(once!, at, first)),
-			);
-		});
-	}
-});
+for (const id of ["crash-play-kept", "trade-committed", "transaction-mixed-stores", "limited-drop"]) {
+	test(`the claims on ${id} match the stored records, after a second fault while the players rejoin`, async () => {
+		const first = ["crash.S1@0.8"];
+		const [once] = await record(id, first);
+		const moments = [0.8, ...[8, 1, 0.4, 0].map((early) => endOf(once!) - early)];
+		await checkClaims(
+			id,
+			once!,
+			moments.flatMap((at) => pressesAt(once!, at, first)),
+		);
+	});
+}
