@@ -158,7 +158,7 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			{
 				id: "gift-during-trade",
 				name: "Trade: both give the pet away",
-				danger: "Ann sells a pet to Ben. Both try to give it to a friend during the trade: it could be duplicated.",
+				danger: "Ann sells a pet to Ben. Both try to give it to a friend during the trade, and then all leave.",
 				speed: 0.25,
 			},
 			...interrupted.map((write, index) => ({
@@ -209,25 +209,25 @@ export const groups: ReadonlyArray<{ readonly title: string; readonly cases: Rea
 			{
 				id: "gift-offline",
 				name: "Gift: the friend is offline",
-				danger: "Ann sends coins to Ben, who is not playing.",
+				danger: "Ann sends a free gift of 10 coins to Ben, who is not playing.",
 				speed: 0.25,
 			},
 			{
 				id: "gift-elsewhere",
 				name: "Gift: the friend plays elsewhere",
-				danger: "Ann sends coins to Ben, whose data only the other server may change.",
+				danger: "Ann sends a free gift of 10 coins to Ben, whose data only the other server may change.",
 				speed: 1,
 			},
 			{
 				id: "gift-twice-asked",
 				name: "Gift: two servers send it",
-				danger: "Two servers send the same gift to Ben: it must arrive only once.",
+				danger: "Two servers send the same free gift to Ben: it must arrive only once.",
 				speed: 0.25,
 			},
 			{
 				id: "gift-in-crash",
 				name: "Gift: the friend's server crashes",
-				danger: "Ben gets a gift, and Server 2 is about to crash before it is saved.",
+				danger: "Ben gets a free gift of 10 coins, and Server 2 is about to crash before it is saved.",
 				speed: 1,
 			},
 			{

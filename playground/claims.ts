@@ -1,7 +1,7 @@
 import type { Account, Loss, PlayerAccount } from "../scenarios/results/account.ts";
 import { counted, named, nameOf, timeText } from "./names.ts";
 
-/** `kept`: all went well. `open`: nothing is lost, but something did not happen. */
+/** `kept`: all went well. `open`: nothing is lost, but something did not happen, or a player was kicked. */
 export type Tone = "kept" | "open" | "lost";
 
 /** What the page says about a run that has ended. */
@@ -30,8 +30,8 @@ export function verdictOf({ isComplete, players, operation }: Account): Verdict 
 	const loss = losers[0]?.loss;
 	// A rollback or an erasure takes progress away on purpose.
 	const lostSeconds = operation === undefined ? Math.max(...players.map((each) => each.lostSeconds)) : 0;
-	const progress = lostSeconds >= 0.05 ? `The last ${timeText(lostSeconds)} of play were lost.` : "";
-	const isOpen = (operation?.state ?? "whole") !== "whole" || players.some(({ rejoin }) => rejoin?.isIn === false);
+	const progress = lostSeconds >= 0.05 ? `Only the last ${timeText(lostSeconds)} of play were not recovered.` : "";
+	const isOpen = (operation?.state ?? "whole") !== "whole" || players.some(({ rejoin }) => (rejoin?.kicks ?? 0) > 0);
 	// Beside a loss, an operation that went well is the lesser news.
 	const isAside = loss !== undefined && operation?.state === "whole";
 	const [lead, aside] = isAside ? ["", operation.text] : [operation?.text, ""];
@@ -71,22 +71,26 @@ function waitSentence(players: ReadonlyArray<PlayerAccount>): string {
 	const [slowest] = waiters.toSorted((a, b) => b.rejoin!.seconds - a.rejoin!.seconds);
 	if (slowest === undefined) return "Nobody had to rejoin.";
 	const [name, time] = [nameOf(slowest.user), timeText(slowest.rejoin!.seconds)];
-	const { isIn, kicks } = slowest.rejoin!;
-	if (!isIn) return `${name} was turned away after ${time}, and is still on ${slowest.history.at(-1)!.server}.`;
+	const { isIn, kicks, waits } = slowest.rejoin!;
+	if (!isIn) return `${name} waited ${time} in vain, and is still on ${slowest.history.at(-1)!.server}.`;
 	const who = waiters.length === 1 ? `${name} waited` : "The players waited up to";
 	const kicked = kicks === 0 ? "" : `, with ${counted(kicks, "kick")}`;
-	return `${who} ${time} to ${slowest.had === undefined ? "join" : "rejoin"}${kicked}.`;
+	const purpose =
+		waits > 1 ? `in all, to rejoin ${waits} times` : slowest.had === undefined ? "to join" : "to rejoin";
+	return `${who} ${time} ${purpose}${kicked}.`;
 }
 
 /** Returns what a run did to one player, with any library. */
-export function rowOf({ isComplete }: Account, { had, has, loss, rejoin, history }: PlayerAccount): Row {
+export function rowOf({ isComplete, operation }: Account, { had, has, loss, rejoin, history }: PlayerAccount): Row {
 	if (!isComplete) return { coins: UNKNOWN, wait: UNKNOWN, isLoss: false };
-	const [before, after] = [had, has!].map((coins) => coins?.toLocaleString("en"));
+	// A trade shows in the data before it is stored, so the coins at a crash in its middle would hide what it has done.
+	const start = operation?.coversCoins === true ? history.find(({ at }) => at === 0)?.coins : had;
+	const [before, after] = [start, has!].map((coins) => coins?.toLocaleString("en"));
 	const { sword } = history.at(-1)!;
 	const change = before === undefined ? after : `${before} → ${after}`;
-	const coins = `${change}${sword === undefined ? "" : `, and sword no. ${sword}`}`;
+	const coins = `${change}${sword === undefined ? "" : `, sword\u00a0no.\u00a0${sword}`}`;
 	const isLoss = loss !== undefined;
 	if (rejoin === undefined) return { coins, wait: "none", isLoss };
 	const kicks = rejoin.kicks === 0 ? "" : `, ${counted(rejoin.kicks, "kick")}`;
-	return { coins, wait: `${timeText(rejoin.seconds)}${rejoin.isIn ? kicks : ", turned away"}`, isLoss };
+	return { coins, wait: `${timeText(rejoin.seconds)}${rejoin.isIn ? "" : " in vain"}${kicks}`, isLoss };
 }

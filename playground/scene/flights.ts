@@ -91,7 +91,7 @@ function targetOf(
 	{ servers, presence, tails }: Recording,
 	{ service, op, store = "", key = "", server }: RecordedCall,
 ): { readonly anchor: string; readonly label: string } | undefined {
-	if (store === ROSTER) return undefined;
+	if (store === ROSTER || op.startsWith("List")) return undefined;
 	if (service === "DataStore" && store !== tails.map) {
 		const verbs: Record<string, string> = { GetAsync: "read", RemoveAsync: "remove" };
 		return { anchor: recordAnchor(store, key), label: verbs[op] ?? "update" };

@@ -21,6 +21,7 @@ export function saidIn(recording: Recording, call: RecordedCall, receiver: strin
 	if (call.message === undefined) return { text: `sends ${receiver} a message`, label: "message" };
 	const { T, K = "", R } = JSON.parse(call.message) as Wire;
 	const record = `${K}'s record`;
+	if (T === "A") return { text: `tells ${receiver} that its message has arrived`, label: "got it" };
 	if (T === "Q") return { text: `asks ${receiver} to release ${record}`, label: "release it?" };
 	if (T === "M" && R !== undefined) return { text: `asks ${receiver} to save ${record}`, label: "save it?" };
 	if (T === "M") return { text: `tells ${receiver} to look at ${record}`, label: "look!" };

@@ -17,17 +17,8 @@ export interface Moment {
 	readonly isBeat: boolean;
 }
 
-/** The seconds that playback goes on after the last thing that the page tells of. */
-const TAIL_SECONDS = 0.5;
-
-/** Returns the virtual second at which playback ends. The saves that only confirm the outcome come after it. */
-export function endOf({ account, mishaps, scriptEndsAt, endsAt }: Recording): number {
-	const changes = [...account.players.flatMap(({ history }) => history.slice(-1)), ...mishaps];
-	return Math.min(endsAt, Math.max(scriptEndsAt, ...changes.map(({ at }) => at)) + TAIL_SECONDS);
-}
-
-/** What happened until `end`, in the order of time. */
-export function momentsOf(recording: Recording, end: number): Array<Moment> {
+/** What happened from the opening frame on, in the order of time. */
+export function momentsOf(recording: Recording): Array<Moment> {
 	const moments: Array<Moment> = [];
 	for (const [index, { at, server, text }] of recording.events.entries()) {
 		const tone = /^(crash|kick|warn)|refused/.test(text) ? "bad" : "event";
@@ -35,7 +26,7 @@ export function momentsOf(recording: Recording, end: number): Array<Moment> {
 	}
 	for (const call of recording.calls) moments.push(ofCall(recording, call));
 	return moments
-		.filter(({ at }) => at >= 0 && at <= end)
+		.filter(({ at }) => at >= 0)
 		.map((each) => ({ ...each, server: named(each.server.replace("cloud", "Roblox")), text: named(each.text) }))
 		.sort((a, b) => a.at - b.at);
 }
@@ -86,18 +77,12 @@ function deed(recording: Recording, call: RecordedCall): string {
 			: `hears: ${published.server} ${saidIn(recording, published, owner).text}`;
 	}
 	if (service === "MemoryStore") return "checks or leaves a request for a lock";
+	if (op.startsWith("List")) return "looks for further records or versions";
 	const verbs: Record<string, string> = { GetAsync: "reads", UpdateAsync: "updates", RemoveAsync: "removes" };
 	return `${verbs[op] ?? op} ${key === undefined ? store : titleOf(store, key)}`;
 }
 
-function answerOf({
-	service,
-	outcome,
-	wrote,
-	appliedAt,
-	answeredAt,
-	at,
-}: RecordedCall): Pick<Moment, "answer" | "tone"> {
+function answerOf({ service, outcome, wrote, answeredAt, at }: RecordedCall): Pick<Moment, "answer" | "tone"> {
 	const after = answeredAt !== undefined && answeredAt > at ? ` after ${(answeredAt - at).toFixed(2)} s` : "";
 	if (outcome === "failed") {
 		return { answer: wrote ? "stored, but the response is lost" : "fails", tone: "bad" };
@@ -105,14 +90,15 @@ function answerOf({
 	if (outcome === "cached") return { answer: "from the cache", tone: "good" };
 	if (outcome === "cancelled") return { answer: `wrote nothing${after}`, tone: "warn" };
 	if (outcome === "pending") {
-		return { answer: `${appliedAt !== undefined ? "stored, " : ""}no response by the end`, tone: "warn" };
+		return { answer: `${wrote ? "stored, " : ""}no response by the end`, tone: "warn" };
 	}
 	const done = service === "DataStore" ? (wrote ? "stored" : "read") : service === "Messaging" ? "" : "ok";
 	return { answer: `${done}${after}`.trim(), tone: "good" };
 }
 
-/** The virtual seconds at which a step stops: every start, change and answer until `end`, without the dull beats. */
-export function stopsOf(recording: Recording, end: number): Array<number> {
+/** The virtual seconds at which a step stops: every start, change and answer, without the dull beats. */
+export function stopsOf(recording: Recording): Array<number> {
+	const end = recording.endsAt;
 	const stops = new Set<number>([0, end]);
 	for (const { at } of recording.events) stops.add(at);
 	for (const call of recording.calls) {

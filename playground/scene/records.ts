@@ -41,7 +41,7 @@ interface Stored {
 		readonly Escrow?: { readonly Answers: Readonly<Record<string, number | false>> };
 		readonly ReleasedToken?: string;
 		readonly TransactionIds?: ReadonlyArray<string>;
-		readonly Inbox?: ReadonlyArray<{ readonly Name: string; readonly Value: unknown }>;
+		readonly Inbox?: ReadonlyArray<{ readonly Name: string; readonly Value: unknown; readonly Tx?: string }>;
 	};
 	readonly Kind?: string;
 	readonly State?: string;
@@ -157,7 +157,12 @@ function profileFields(
 	}
 	const waiting = meta.Inbox ?? [];
 	if (waiting.length > 0) {
-		const text = waiting.map(({ Name, Value }) => `${Name} ${dataText(Value)}`).join(", ");
+		const text = waiting
+			.map(
+				({ Name, Value, Tx }) =>
+					`${Name} ${dataText(Value)}${Tx === undefined ? "" : ", if its transaction commits"}`,
+			)
+			.join(", ");
 		fields.push({ name: "Waiting", text, tone: "open" });
 	}
 	if (meta.ReleasedToken !== undefined) fields.push({ name: "Released", text: shortId(meta.ReleasedToken) });

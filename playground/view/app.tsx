@@ -26,7 +26,7 @@ export function App() {
 			<header>
 				<h1>Crash a server yourself</h1>
 				{IS_ON_SITE && <a href="../getting-started.html">Back to the manual</a>}
-				<p class="quiet">See what a player keeps with Baton, and with other DataStore libraries.</p>
+				<p class="quiet">See what players keep when a Roblox server that runs Baton fails.</p>
 			</header>
 			<main>
 				<CaseList address={address} onChange={change} />
@@ -64,7 +64,8 @@ export function App() {
 			</main>
 			<footer class="quiet">
 				This is not a video: your browser runs Baton itself, on emulated Roblox servers and DataStores.
-				ProfileStore {profileStore.version} and Lapis {lapis.version} run unchanged, and get the same faults.
+				ProfileStore {profileStore.version} and Lapis {lapis.version} run unchanged, and get the same faults. By
+				default, both save every five minutes, and a lock of Lapis lasts 30 minutes.
 				{!IS_ON_SITE && " To read the manual, run npm run docs -- --serve."}
 			</footer>
 		</>

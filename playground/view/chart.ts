@@ -25,14 +25,13 @@ const LEAST_SHARE = 0.003;
 /** The case as a chart: a lane for players, servers, messages and what is stored. */
 export function drawChart(
 	recording: Recording,
-	end: number,
 	width: number,
 	margins: { readonly left: number; readonly right: number },
 ): Element {
-	const { servers, events, changes } = recording;
-	const bars = [...waits(recording), ...calls(recording, end)];
+	const { servers, events, changes, endsAt: end } = recording;
+	const bars = [...waits(recording), ...calls(recording)];
 	const marks: Array<Mark> = changes
-		.filter(({ at, key }) => at >= 0 && at <= end && !key.startsWith(CLOCK_PREFIX))
+		.filter(({ at, key }) => at >= 0 && !key.startsWith(CLOCK_PREFIX))
 		.map(({ at, store, key }) => ({
 			lane: "stored",
 			at,
@@ -76,13 +75,13 @@ function waits({ account }: Recording): Array<Bar> {
 	);
 }
 
-function calls({ calls, servers, events }: Recording, end: number): Array<Bar> {
+function calls({ calls, servers, events, endsAt: end }: Recording): Array<Bar> {
 	const deaths = new Map(events.filter(({ text }) => text === "crash").map(({ server, at }) => [server, at]));
 	const least = end * LEAST_SHARE;
 	const bars: Array<Bar> = [];
 	for (const { id, at, server, service, op, store, key, outcome, published, ...call } of calls) {
 		const answeredAt = call.answeredAt ?? call.appliedAt ?? deaths.get(server) ?? end;
-		if (answeredAt < 0 || at > end || outcome === "cached") continue;
+		if (answeredAt < 0 || outcome === "cached") continue;
 		const colour = outcome === "failed" ? "var(--bad)" : service === "DataStore" ? "var(--store)" : "var(--beat)";
 		const owner = servers.find(({ jobId, topic }) => jobId === key || topic === store)?.name;
 		const title = `${server} ${op} ${owner ?? key ?? store ?? ""}: ${outcome}`;

@@ -4,14 +4,13 @@ import { momentsOf } from "../scene/moments.ts";
 
 interface Props {
 	readonly recording: Recording;
-	readonly end: number;
 	readonly at: number;
 	readonly onSeek: (at: number) => void;
 }
 
 /** Everything that happened, as a list that follows the time; a click goes there. */
-export function Events({ recording, end, at, onSeek }: Props) {
-	const moments = useMemo(() => momentsOf(recording, end), [recording, end]);
+export function Events({ recording, at, onSeek }: Props) {
+	const moments = useMemo(() => momentsOf(recording), [recording]);
 	const [withBeats, setWithBeats] = useState(false);
 	const list = useRef<HTMLOListElement>(null);
 	const shown = withBeats ? moments : moments.filter(({ isBeat }) => !isBeat);

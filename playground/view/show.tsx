@@ -6,7 +6,7 @@ import { named } from "../names.ts";
 import { useKeys } from "../playback/useKeys.ts";
 import { useMedia } from "../playback/useMedia.ts";
 import { usePlayback } from "../playback/usePlayback.ts";
-import { endOf, stopsOf } from "../scene/moments.ts";
+import { stopsOf } from "../scene/moments.ts";
 import { serversAt } from "../scene/servers.ts";
 import { Controls } from "./controls.tsx";
 import { Events } from "./events.tsx";
@@ -16,8 +16,8 @@ import { Outcome } from "./outcome.tsx";
 import { Stage } from "./stage.tsx";
 import { Timeline } from "./timeline.tsx";
 
-/** The speed after a crash, unless the visitor has chosen one. Its wait would take a minute in slow motion. */
-const AFTER_CRASH_SPEED = 4;
+/** The speed after a crash or the script, unless the visitor has chosen one. A rejoin is too long for slow motion. */
+const ENDING_SPEED = 4;
 
 interface Props {
 	readonly recording: Recording;
@@ -34,12 +34,12 @@ interface Props {
 /** A recorded case, played back. */
 export function Show({ recording, of, address, isBusy, details: [isOpen, setOpen], onChange }: Props) {
 	const { danger, speed } = caseOf(of.case);
-	const end = useMemo(() => endOf(recording), [recording]);
-	const stops = useMemo(() => stopsOf(recording, end), [recording, end]);
+	const { endsAt: end, scriptEndsAt } = recording;
+	const stops = useMemo(() => stopsOf(recording), [recording]);
 	const crashes = useMemo(() => recording.events.filter(({ at, text }) => at > 0 && text === "crash"), [recording]);
 	const speedAt = useCallback(
-		(now: number) => address.speed ?? (now >= (crashes[0]?.at ?? end) ? AFTER_CRASH_SPEED : speed),
-		[address.speed, crashes, end, speed],
+		(now: number) => address.speed ?? (now >= (crashes[0]?.at ?? scriptEndsAt) ? ENDING_SPEED : speed),
+		[address.speed, crashes, scriptEndsAt, speed],
 	);
 	const isCalm = useMedia("(prefers-reduced-motion: reduce)");
 	const playback = usePlayback({ end, stops, speedAt, isCalm });
@@ -105,7 +105,7 @@ export function Show({ recording, of, address, isBusy, details: [isOpen, setOpen
 				{isOpen && (
 					<>
 						<Controls playback={playback} address={address} onChange={onChange} />
-						<Timeline recording={recording} end={end} at={at} onSeek={seek} />
+						<Timeline recording={recording} at={at} onSeek={seek} />
 						<Mishaps
 							thrown={recording.mishaps}
 							servers={servers}
@@ -115,7 +115,7 @@ export function Show({ recording, of, address, isBusy, details: [isOpen, setOpen
 							}}
 						/>
 						<Insides recording={recording} servers={servers} at={at} isCalm={isCalm} />
-						<Events recording={recording} end={end} at={at} onSeek={seek} />
+						<Events recording={recording} at={at} onSeek={seek} />
 					</>
 				)}
 			</details>

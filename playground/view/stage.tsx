@@ -53,7 +53,7 @@ const STATES = { playing: "", waiting: "", crashed: "cut off", kicked: "kicked",
 
 function Player({ user, now, at }: { readonly user: number; readonly now: Whereabouts; readonly at: number }) {
 	const { state, coins = 0, sword, waitsSince = at } = now;
-	const goods = `${counted(coins, "coin")}${sword === undefined ? "" : `, sword no. ${sword}`}`;
+	const goods = `${counted(coins, "coin")}${sword === undefined ? "" : `, sword\u00a0no.\u00a0${sword}`}`;
 	const status = state === "waiting" ? `loading, ${(at - waitsSince).toFixed(1)} s` : STATES[state];
 	return (
 		<li class="player" data-state={state}>

@@ -3,7 +3,6 @@ import type { Recording } from "../../scenarios/results/recording.ts";
 
 interface Props {
 	readonly recording: Recording;
-	readonly end: number;
 	readonly at: number;
 	readonly onSeek: (at: number) => void;
 }
@@ -25,7 +24,8 @@ const LEGEND = {
 };
 
 /** The whole case at a glance, over a slider that goes to any moment. */
-export function Timeline({ recording, end, at, onSeek }: Props) {
+export function Timeline({ recording, at, onSeek }: Props) {
+	const end = recording.endsAt;
 	const box = useRef<HTMLDivElement>(null);
 	const [width, setWidth] = useState(0);
 	useEffect(() => {
@@ -45,12 +45,12 @@ export function Timeline({ recording, end, at, onSeek }: Props) {
 		void import("./chart.ts").then(({ drawChart }) => {
 			if (!isCurrent || width === 0) return;
 			const margins = { left: MARGIN_LEFT, right: MARGIN_RIGHT };
-			chart.current?.replaceChildren(drawChart(recording, end, width, margins));
+			chart.current?.replaceChildren(drawChart(recording, width, margins));
 		});
 		return () => {
 			isCurrent = false;
 		};
-	}, [recording, end, width]);
+	}, [recording, width]);
 
 	const left = MARGIN_LEFT + (at / end) * (width - MARGIN_LEFT - MARGIN_RIGHT);
 	return (

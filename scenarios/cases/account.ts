@@ -15,11 +15,12 @@ export interface Loss {
 
 /** How a player got back into the game. */
 export interface Rejoin {
-	/** From a join or a crash until the player plays. Several waits add up. */
+	/** The sum of the `waits`. Each lasts from a join or a crash until the player plays. */
 	readonly seconds: number;
+	readonly waits: number;
 	/** How many joins ended in a kick. */
 	readonly kicks: number;
-	/** False if the last join was one of them. */
+	/** False if the last join failed, and the player has stayed on an earlier server. */
 	readonly isIn: boolean;
 }
 
@@ -114,5 +115,6 @@ function rejoinOf(watch: PlayerWatch, history: ReadonlyArray<Whereabouts>): Rejo
 		return state === "playing" && since !== undefined ? at - since : undefined;
 	});
 	if (waits.isEmpty()) return undefined;
-	return { seconds: waits.reduce((sum, each) => sum + each, 0), kicks: watch.refusals(), isIn: watch.isIn() };
+	const seconds = waits.reduce((sum, each) => sum + each, 0);
+	return { seconds, waits: waits.size(), kicks: watch.refusals(), isIn: watch.isIn() };
 }

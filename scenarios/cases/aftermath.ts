@@ -3,6 +3,7 @@ import { StoredRecord } from "../../src/record/types";
 import { Evidence } from "./operation";
 import { PlayerWatch } from "./playerWatch";
 import { ShownWorld } from "./shownWorld";
+import { Seat, Wallet } from "./venue";
 
 const STORE = "PlayerData";
 /** The ending looks at its players this often, and less often after `BRISK_SECONDS`, to keep a long wait cheap. */
@@ -61,7 +62,7 @@ export function saveAndRead(world: ShownWorld): Evidence<never> | undefined {
 
 	const [isRead, shared] = pcall(() => seats[0].venue.sharedCoins());
 	const recordOf = (user: number) => world.store(STORE).get<StoredRecord>(`Player_${user}`);
-	if (!isRead || !seats.every(({ user, seat }) => seat.active() && isSettled(recordOf(user)))) return undefined;
+	if (!isRead || !seats.every(({ user, seat }) => seat.active() && isSettled(recordOf(user), seat))) return undefined;
 	return {
 		stored: (user) => recordOf(user)!.Data as never,
 		hasMail: (user) => !(recordOf(user)!.Meta.Inbox ?? []).isEmpty(),
@@ -70,9 +71,11 @@ export function saveAndRead(world: ShownWorld): Evidence<never> | undefined {
 	};
 }
 
-/** Returns true if no trade, transaction or escrow is about to change the record's data. */
-function isSettled(record: StoredRecord | undefined): boolean {
+/** Returns true if no trade, transaction, escrow or message is about to change the record's data. */
+function isSettled(record: StoredRecord | undefined, seat: Seat): boolean {
 	if (record === undefined) return false;
 	const { Data, Pending, Meta } = record;
+	// A save that finds a message applies it to the session, and only the next one stores that.
+	if (!(Meta.Inbox ?? []).isEmpty() && (Data as Wallet).coins !== seat.data().coins) return false;
 	return Pending === undefined && Meta.PendingTransaction === undefined && requestsIn(Data) === undefined;
 }

@@ -64,6 +64,7 @@ class ShopServer extends GameServer {
 
 	/** Starts the purchase of a sword. Does not yield. */
 	public buy(profile: Profile<GameData>): void {
+		if (!this.server.alive) return;
 		this.note(profile, `pays ${PRICE} coins for a sword`);
 		this.server.spawn(() => {
 			this.swords.run(profile, undefined);

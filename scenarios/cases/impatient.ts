@@ -57,9 +57,9 @@ function askAboutTrade({ world, pet }: Market): void {
 			// What the buyer has spent, apart from the shop.
 			[(COINS - stored(BUYER).coins) % SHOP_PRICE, 0, TRADE_PRICE],
 		]);
-		return finding.state === "split"
-			? finding
-			: { ...finding, text: `${finding.text} No pet or coin was used twice.` };
+		if (finding.state === "split") return finding;
+		const [owner] = [...loaded].find(([user]) => stored(user).pets.has(pet))!;
+		return { ...finding, text: `${finding.text} Only Player ${owner} has the pet, and no coin was spent twice.` };
 	});
 }
 

@@ -57,9 +57,9 @@ export class PlayerWatch {
 		const visit = this.visits[0];
 		if (visit === undefined) return;
 		if (visit.seat === undefined) this.noteLoad(visit, at);
-		// A player whom the new server turns away may still be connected to the old one.
+		// A player who does not get into the new server may still be connected to the old one.
 		const { loaded = visit } = this;
-		const shown = stateOf(visit) === "kicked" && stateOf(loaded) === "playing" ? loaded : visit;
+		const shown = stateOf(visit) !== "waiting" && stateOf(loaded) === "playing" ? loaded : visit;
 		const [state, server] = [stateOf(shown), shown.venue.server.name];
 		const { coins, sword }: Partial<Wallet> = loaded.seat?.data() ?? {};
 		const last = this.latest();

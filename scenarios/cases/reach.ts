@@ -111,7 +111,7 @@ function giftInCrash(world: World): Ending {
 	const friend = inPlay(there, FRIEND);
 	playOn(there.server, () => there.play(friend));
 	world.wait(SETTLE_SECONDS);
-	openingFrame(world, 2, "gift");
+	openingFrame(world, 1, "gift");
 	beginGift(world, COINS);
 	give(world, here);
 	world.waitUntil(() => friend.data.coins === COINS + GIFT, 30);

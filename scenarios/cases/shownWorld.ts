@@ -10,6 +10,8 @@ import { Venue } from "./venue";
 const DUE_SECONDS = 60;
 /** The seconds of play before the opening frame, so that it shows a game that is under way. */
 const WARM_UP_SECONDS = 4;
+/** Long enough for a script to send the first request of its operation. */
+const START_SECONDS = 0.001;
 
 /**
  * A world in which a case is played for the playground, with any library. It follows the players, and adds the
@@ -23,6 +25,8 @@ export class ShownWorld extends World {
 	public operation?: { readonly name: string; judge?: Judge<never>; isConfirmed?: boolean };
 	private readonly watches = new Map<number, PlayerWatch>();
 	private added: ReadonlyArray<AddedMishap> = [];
+	/** When the script goes on after the opening frame. */
+	private leadEndsAt = 0;
 	private stopScript?: () => void;
 
 	public constructor(
@@ -55,9 +59,10 @@ export class ShownWorld extends World {
 		for (const { renew } of this.added) renew();
 	}
 
-	/** Makes this moment the opening frame. Does not yield. */
-	public open(): void {
+	/** Makes this moment the opening frame, after which the script waits for `leadSeconds`. Does not yield. */
+	public open(leadSeconds: number): void {
 		this.opening = this.now();
+		this.leadEndsAt = this.now() + leadSeconds;
 		this.added = this.mishaps.map((mishap) => addMishap(this, mishap, (server) => this.afterCrash(server)));
 		for (const watch of this.players()) watch.open(this.now());
 	}
@@ -102,7 +107,11 @@ export class ShownWorld extends World {
 
 	private afterCrash(server: Server): void {
 		// A script can go on without an empty server. It throws if it needs that server later.
-		if (server.playerCount() > 0) this.stopScript?.();
+		if (server.playerCount() === 0) return;
+		// The first server begins a case's operation, and another one's crash must not prevent that.
+		const isDue = this.operation !== undefined && this.operation.judge === undefined && this.venues[0].server.alive;
+		if (isDue) this.after(this.leadEndsAt - this.now() + START_SECONDS, () => this.stopScript?.());
+		else this.stopScript?.();
 	}
 }
 
@@ -114,7 +123,7 @@ export function openingFrame<D>(world: World, leadSeconds: number, operation?: s
 	if (!(world instanceof ShownWorld)) return;
 	world.wait(WARM_UP_SECONDS);
 	if (operation !== undefined) world.operation = { name: operation, judge };
-	world.open();
+	world.open(leadSeconds);
 	world.wait(leadSeconds);
 }
 

@@ -18,6 +18,7 @@ export interface Loss {
 
 export interface Rejoin {
 	readonly seconds: number;
+	readonly waits: number;
 	readonly kicks: number;
 	readonly isIn: boolean;
 }

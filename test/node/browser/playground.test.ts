@@ -285,7 +285,7 @@ test("a limited drop shows its shard, the payments, and the swords or refunds", 
 	assert.match(await page.locator('[data-record$="Player_7"]').innerText(), /coins 40\s+Paid\s+Sword, price 60/);
 	await toTheEnd(page);
 	const stage = await page.locator(".stage").innerText();
-	assert.deepEqual(stage.match(/(?<=40 coins, sword no\. )\d/g)?.sort(), ["1", "2", "3"]);
+	assert.deepEqual(stage.match(/(?<=40 coins, sword\sno\.\s)\d/g)?.sort(), ["1", "2", "3"]);
 	assert.match(stage, /100 coins/);
 	assert.match(await insides.innerText(), /Sold\s+3/);
 	assert.doesNotMatch(await insides.innerText(), /Paid|CKEscrow/);

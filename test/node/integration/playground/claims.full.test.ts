@@ -1,6 +1,5 @@
 import { test } from "node:test";
 import { groups } from "../../../../playground/cases.ts";
-import { endOf } from "../../../../playground/scene/moments.ts";
 import { pressesAt, record } from "./runs.ts";
 import { checkClaims, checkComparison } from "./truth.ts";
 
@@ -13,10 +12,10 @@ for (const { id, isCompared } of groups.flatMap(({ cases }) => cases)) {
 	test(`the claims on ${id} match the stored records, after each fault at the opening frame and at later moments`, async () => {
 		const [plain] = await record(id, []);
 		const shares = id === SLOW_CASE ? [0] : SHARES;
-		const runs = [[], ...shares.flatMap((share) => pressesAt(plain!, share * endOf(plain!)))];
+		const runs = [[], ...shares.flatMap((share) => pressesAt(plain!, share * plain!.endsAt))];
 		await checkClaims(id, plain!, runs);
 		// Each of these runs waits half an hour for a lock of Lapis, so the later moments get only their crashes.
-		const later = pressesAt(plain!, endOf(plain!) / 2).filter(([fault]) => fault!.startsWith("crash"));
+		const later = pressesAt(plain!, plain!.endsAt / 2).filter(([fault]) => fault!.startsWith("crash"));
 		if (isCompared === true) await checkComparison(id, [[], ...pressesAt(plain!, 0), ...later]);
 	});
 }
@@ -25,7 +24,7 @@ for (const id of ["crash-play-kept", "trade-committed", "transaction-mixed-store
 	test(`the claims on ${id} match the stored records, after a second fault while the players rejoin`, async () => {
 		const first = ["crash.S1@0.8"];
 		const [once] = await record(id, first);
-		const moments = [0.8, ...[8, 1, 0.4, 0].map((early) => endOf(once!) - early)];
+		const moments = [0.8005, ...[8, 1, 0.4, 0].map((early) => once!.endsAt - early)];
 		await checkClaims(
 			id,
 			once!,

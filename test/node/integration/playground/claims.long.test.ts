@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { rowOf, verdictOf } from "../../../../playground/claims.ts";
 import type { Recording } from "../../../../scenarios/results/recording.ts";
-import { endOf } from "../../../../playground/scene/moments.ts";
 import { pressesAt, record } from "./runs.ts";
 import { checkClaims, checkComparison } from "./truth.ts";
 
@@ -16,7 +15,7 @@ function said({ account }: Recording): string {
 for (const id of ["other-server-crashed", "trade-committed", "gift-elsewhere", "revert-in-play"]) {
 	test(`the claims on ${id} match the stored records, after each fault at the opening frame and halfway`, async () => {
 		const [plain] = await record(id, []);
-		await checkClaims(id, plain!, [[], ...[0, endOf(plain!) / 2].flatMap((at) => pressesAt(plain!, at))]);
+		await checkClaims(id, plain!, [[], ...[0, plain!.endsAt / 2].flatMap((at) => pressesAt(plain!, at))]);
 	});
 }
 
@@ -35,6 +34,16 @@ test("coins that a server could not store are called lost, with the cause", asyn
 test("a trade never began if its server crashes at the opening frame", async () => {
 	const [recording] = await record("trade-committed", AT_ONCE);
 	assert.match(said(recording!), /^open: The trade never began\. No coins were lost\./);
+});
+
+test("a crash of the friend's server does not keep a gift from being sent", async () => {
+	const [recording] = await record("gift-elsewhere", ["crash.S2@0.001"]);
+	assert.match(said(recording!), /^kept: The gift arrived once\. Ben waited/);
+});
+
+test("the table shows a payment that went through, also if the server crashed in its middle", async () => {
+	const [recording] = await record("transaction-crash-after-marker", []);
+	assert.equal(rowOf(recording!.account, recording!.account.players[0]!).coins, "100 → 90");
 });
 
 test("a gift waits if its sender crashes between storing it and telling the friend's server", async () => {

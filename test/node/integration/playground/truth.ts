@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
 import { rowOf, verdictOf } from "../../../../playground/claims.ts";
-import { endOf } from "../../../../playground/scene/moments.ts";
 import type { Recording } from "../../../../scenarios/results/recording.ts";
 import { beside, type Faults, record } from "./runs.ts";
 
 interface StoredRecord {
 	readonly Data: { readonly coins?: number; readonly bank?: number; readonly sword?: number };
+	readonly Pending?: { readonly Id: string; readonly Data: StoredRecord["Data"] };
 	readonly Meta: { readonly Inbox?: ReadonlyArray<unknown> };
 }
 
@@ -33,23 +33,34 @@ function recordOf({ changes }: Recording, key: string): StoredRecord | undefined
 	return changes.findLast((change) => change.key === key)?.value as StoredRecord | undefined;
 }
 
+/** Returns the coins in the guild's bank. Its record keeps a committed payment in `Pending` until its next write. */
+function bankOf(recording: Recording): number {
+	const { Data, Pending } = recordOf(recording, "Guild_7") ?? {};
+	const isCommitted = recording.changes.some(({ key, value }) => key === Pending?.Id && value === "committed");
+	return (isCommitted ? Pending?.Data : Data)?.bank ?? 0;
+}
+
 function checkPlayers(id: string, recording: Recording): void {
 	const { account, events } = recording;
 	for (const player of account.players) {
 		const { user, history, has, rejoin } = player;
 		const { coins, sword } = recordOf(recording, `Player_${user}`)!.Data;
-		const shown = history.findLast(({ at }) => at <= endOf(recording))!;
+		const shown = history.at(-1)!;
 		assert.deepEqual([shown.state, shown.coins], ["playing", has], "the stage ends with the outcome's coins");
 		assert.ok(
 			!events.some(({ server, text }) => server === shown.server && text === "crash"),
 			"on a running server",
 		);
 		if (PET_GAME.test(id)) assert.ok(history.some((each) => each.coins === coins) && coins! <= has!);
+		// Until her server notices a rollback, Ann has her newer coins.
+		else if (id.startsWith("revert-") && account.operation?.state === "waits")
+			assert.deepEqual([coins, has], [25, 35]);
 		else {
 			const claim = rowOf(account, player)
 				.coins.replace(/^.* → /, "")
-				.replaceAll(",", "");
-			assert.equal(claim, sword === undefined ? `${coins}` : `${coins} and sword no. ${sword}`, "the table");
+				.replaceAll(",", "")
+				.replaceAll("\u00a0", " ");
+			assert.equal(claim, sword === undefined ? `${coins}` : `${coins} sword no. ${sword}`, "the table");
 		}
 		const own = events.filter(({ at, text }) => at > 0 && new RegExp(`^(join |Player)${user}\\b`).test(text));
 		assert.equal(rejoin !== undefined, own.length > 0, "a player has a wait if they have joined");
@@ -69,7 +80,7 @@ function checkPlayers(id: string, recording: Recording): void {
 function checkVerdict(id: string, recording: Recording): void {
 	const { headline, details, tone } = verdictOf(recording.account);
 	const records = recording.account.players.map(({ user }) => recordOf(recording, `Player_${user}`)!);
-	const bank = id.startsWith("transaction-") ? [recordOf(recording, "Guild_7")?.Data.bank ?? 0] : [];
+	const bank = id.startsWith("transaction-") ? [bankOf(recording)] : [];
 	const stored = [...records.map(({ Data }) => Data.coins), ...bank].join(" ");
 	const [, without, withIt] = OPERATIONS.find(([pattern]) => pattern.test(id)) ?? [];
 	assert.equal(tone === "lost", / lost (all )?\d/.test(headline), "only a loss looks like one");
