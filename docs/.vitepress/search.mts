@@ -57,8 +57,8 @@ export const SEARCH: DefaultTheme.LocalSearchOptions["miniSearch"] = {
 				return /\/(troubleshooting\/|warnings\.)/.test(address) ? 50 : 0;
 			}
 			if (!term.startsWith("=")) {
-				// Guides rank above generated pages and internals, which repeat the same words many times.
-				if (/\/(api\/|internals\/|reference\/|warnings\.)/.test(address)) return 0.2;
+				// Guides rank above generated pages, internals and the changelog, which repeat the same words many times.
+				if (/\/(api\/|internals\/|reference\/|warnings\.|changelog\.)/.test(address)) return 0.2;
 				// The manual introduces what the examples and the kit's guides continue.
 				if (/\/(example|kit)\//.test(address)) return 0.5;
 				// A page's opening introduces its subject, which sections of other pages only mention.

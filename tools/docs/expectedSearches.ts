@@ -14,6 +14,8 @@ const SUPPORT_TASKS: ReadonlyArray<Search> = [
 	["roll back a player", "support.html#roll-back-or-restore-a-player"],
 	["restore a player", "support.html#roll-back-or-restore-a-player"],
 	["erase a player", "support.html#erase-a-player"],
+	["right to be forgotten", "support.html#erase-a-player"],
+	["view player data", "support.html#view-or-read-the-data-of-an-offline-player"],
 	["switch back", "from-profilestore.html#switch-back"],
 ];
 

@@ -238,7 +238,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
 	"driver.message": "messages.md",
 	"driver.profileOf": "getting-started.md#4-wait-until-the-data-has-loaded",
 	"driver.observe": "recipes.md#offline-earnings",
-	"driver.peek": "support.md#read-the-data-of-an-offline-player",
+	"driver.peek": "support.md#view-or-read-the-data-of-an-offline-player",
 	"driver.restoreAt": "support.md#rollback",
 	"driver.erase": "support.md#gdpr-erasure",
 	"profile.onChanged": "editing.md#listen-for-changes",
