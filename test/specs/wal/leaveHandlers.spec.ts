@@ -4,7 +4,7 @@ import { CONFLICT, withLeaveChanges } from "../../../src/session/leaveChanges";
 import { isSeparable, LeaveChange } from "../../../src/wal/leaveCycle";
 import { same, textOf } from "../assertions";
 import { keyOf } from "../commits/petShop";
-import { Game, play, SETTLE_SECONDS } from "../game";
+import { Game, play, playWith, SETTLE_SECONDS } from "../game";
 import { ANN, BOB, CAT, freezeAndHop, playGifts, QUOTA_SECONDS } from "./gifts";
 import { Home, HouseServer, LEAVE_HOOKS, LeaveHook } from "./houseServer";
 
@@ -221,6 +221,34 @@ export = () => {
 		const { gems, house } = afterRewind("driver, onReleasing", { onLeave: pack, kickSeconds: 25 });
 		same(`${gems} ${house}`, `${REWOUND} ${PACKED}`, "the data");
 	});
+
+	for (const [recipient, expected] of [
+		[BOB, "101 0"],
+		[CAT, "1 100"],
+	] as const) {
+		it(`rule T3.8: a message that reaches ${recipient === BOB ? "a leaver" : "a bystander"} as the server wakes is applied once, and costs nothing`, () =>
+			playWith({ profile: "live" }, (home, world) => {
+				const away = new Game(world).attach();
+				const [gift] = [home, away].map(({ driver }) =>
+					driver.message("gift", (data, coins: number) => ({ coins: data.coins + coins })),
+				);
+				const [ann, bob, cat] = [home.join(ANN), home.join(BOB), home.join(CAT)];
+				bob.profile.onReleasing(() => bob.profile.increment("coins", 1));
+				world.wait(SETTLE_SECONDS);
+				home.start(() => gift.send(recipient, 100));
+				world.waitUntil(() => home.record(keyOf(recipient))!.Meta.Inbox !== undefined);
+				home.earn(ann.profile, 1);
+				// The leave's handlers are deferred, so they run after the freeze, with the response to the send.
+				home.server.leave(bob.player);
+				home.server.pause();
+				home.server.leave(ann.player);
+				away.join(ANN);
+				home.server.resume();
+				world.wait(30);
+				same(`${away.join(BOB).profile.data.coins} ${cat.profile.data.coins}`, expected, "the coins");
+				same(cat.profile.active, true, "the bystander's session");
+			}));
+	}
 
 	for (const hasEarned of [false, true]) {
 		it(`rule T3.8: a rewind keeps ${hasEarned ? "neither half" : "both halves"} of a payout between one player's profiles, if the first has ${hasEarned ? "" : "not "}just changed`, () =>
