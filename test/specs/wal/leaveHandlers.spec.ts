@@ -1,4 +1,5 @@
 import { simulate } from "../../../kit/cloud/simulate";
+import { create as createService } from "../../../src/dropIn/profileService";
 import { create } from "../../../src/dropIn/profileStore";
 import { CONFLICT, withLeaveChanges } from "../../../src/session/leaveChanges";
 import { isSeparable, LeaveChange } from "../../../src/wal/leaveCycle";
@@ -290,5 +291,57 @@ export = () => {
 			world.wait(30);
 			same(guild.IsActive(), false, "the guild's session");
 			same(home.server.kicks.filter(({ userId }) => userId !== ANN).size(), 0, "the kicks");
+		}));
+
+	it("rule T3.8: a drop-in's message that is processed among leave handlers pays once", () =>
+		playGifts("drop-in", (scene) => {
+			const { home, away, world } = scene;
+			const storeOn = ({ server }: typeof home) =>
+				server.run(() => create(server.platform).New("Mail", { coins: 0 }));
+			const [here, there] = [storeOn(home), storeOn(away)];
+			const readMail = (profile: ReturnType<typeof here.StartSessionAsync>): void =>
+				profile.MessageHandler((_, processed) => {
+					profile.Data.coins += 100;
+					processed();
+				});
+			home.server.run(() => here.MessageAsync(keyOf(BOB), {}));
+			home.server.platform.players.PlayerRemoving.Connect(({ UserId }) => {
+				if (UserId !== BOB) return;
+				readMail(before);
+				before.EndSession();
+			});
+			const before = home.server.run(() => here.StartSessionAsync(keyOf(BOB)));
+			before.AddUserId(BOB);
+			world.wait(SETTLE_SECONDS);
+			for (const user of [ANN, BOB]) home.edit(user, (data) => (data.coins += 1));
+			freezeAndHop(scene, ANN);
+			world.wait(30);
+			const after = away.server.run(() => there.StartSessionAsync(keyOf(BOB)));
+			same(after.Data.coins, 100, "the coins that the rewind has kept");
+			away.server.run(() => readMail(after));
+			same(after.Data.coins, 100, "the coins after the rejoin");
+		}));
+
+	it("rule T3.8: a meta tag that is set among leave handlers stays with the data that it vouches for", () =>
+		playGifts("drop-in", (scene) => {
+			const { home, away, world } = scene;
+			const loadOn = ({ server }: typeof home) =>
+				server.run(() =>
+					createService(server.platform).GetProfileStore("Shop", { coins: 0 }).LoadProfileAsync(keyOf(BOB)),
+				)!;
+			home.server.platform.players.PlayerRemoving.Connect(({ UserId }) => {
+				if (UserId !== BOB) return;
+				before.Data.coins += 100;
+				before.SetMetaTag("paid", true);
+				before.Release();
+			});
+			const before = loadOn(home);
+			before.AddUserId(BOB);
+			world.wait(SETTLE_SECONDS);
+			for (const user of [ANN, BOB]) home.edit(user, (data) => (data.coins += 1));
+			freezeAndHop(scene, ANN);
+			world.wait(30);
+			const after = loadOn(away);
+			same(`${after.Data.coins} ${after.GetMetaTag("paid")}`, "100 true", "the coins and the tag");
 		}));
 };
