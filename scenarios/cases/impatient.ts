@@ -1,7 +1,7 @@
 import { World } from "../../kit/cloud/world";
 import { editing, Profile, trade } from "../../src";
-import { allOrNothing, exactly } from "./operation";
 import { inGame, openBaton } from "./host";
+import { allOrNothing, exactly } from "./operation";
 import { petRecord } from "./petGame";
 import { Ending, Promised, Scenario, defineScenario } from "./scenario";
 import { beginOperation, confirmOperation, openingFrame } from "./shownWorld";
@@ -43,8 +43,8 @@ function openMarket(world: World, users: ReadonlyArray<number>) {
 
 type Market = ReturnType<typeof openMarket>;
 
-/** Asks whether the pet and its price have both changed sides. Friends count for their trader's side. */
-function askAboutTrade({ world, pet }: Market): void {
+/** Tells the playground to check that the pet and its price change sides together. Friends count for their trader. */
+function beginTrade({ world, pet }: Market): void {
 	beginOperation<PetData>(world, ({ stored, loaded }) => {
 		const hasFriends = loaded.size() > 2;
 		const copiesAt = (trader: number, friend: number): number =>
@@ -65,7 +65,7 @@ function askAboutTrade({ world, pet }: Market): void {
 
 function sellPet(market: Market): boolean {
 	const { pet, profileOf } = market;
-	askAboutTrade(market);
+	beginTrade(market);
 	tell(market, BUYER, `has ${COINS} coins, and trades ${TRADE_PRICE} of them for a pet of user ${SELLER}`);
 	const sold = trade(
 		profileOf(SELLER),

@@ -89,7 +89,10 @@ export interface Scenario {
 	readonly title: string;
 	readonly promised: Promised;
 	readonly run: (profile: LatencyProfileName, seed: number, setting?: WorldOptions) => Played;
-	/** Plays the case with added faults (see {@link readMishaps}), and records it for the playground. Throws if the case has no opening frame. */
+	/**
+	 * Plays the case with added faults (see {@link readMishaps}), and records it for the playground. Throws if the case
+	 * has no opening frame.
+	 */
 	readonly record: (profile: LatencyProfileName, seed: number, mishaps: string) => Recording;
 }
 

@@ -116,8 +116,9 @@ export class ShownWorld extends World {
 }
 
 /**
- * Marks where the playground begins to show a case, and then leaves the visitor `leadSeconds` before the script goes on.
- * `operation` names the trade, gift or rollback that follows, and one that is already under way has its `judge`. Yields in the playground, and does nothing elsewhere.
+ * Marks where the playground begins to show a case, and then leaves the visitor `leadSeconds` before the script goes
+ * on. `operation` names the trade, gift or rollback that follows. Pass its `judge` if it is already under way. Yields
+ * in the playground, and does nothing elsewhere.
  */
 export function openingFrame<D>(world: World, leadSeconds: number, operation?: string, judge?: Judge<D>): void {
 	if (!(world instanceof ShownWorld)) return;

@@ -95,8 +95,8 @@ function twoPlayers(world: World) {
 	return { host, a: host.rich(1), b: host.rich(2) };
 }
 
-/** Asks whether player 1 has paid exactly what the bank has got. */
-function askAboutDonation(world: World): void {
+/** Tells the playground to check that player 1 pays exactly what the bank gets. */
+function beginDonation(world: World): void {
 	beginOperation<GameData>(world, ({ stored, shared }) =>
 		allOrNothing("payment", [
 			[stored(1).coins, 100, 100 - PRICE],
@@ -131,7 +131,7 @@ function mixedStores(world: World): Ending {
 	host.server.run(() => guild.fetch()).unwrap();
 	openingFrame(world, 0.3, "payment");
 	const since = world.now();
-	askAboutDonation(world);
+	beginDonation(world);
 	const result = host.donate(a, guild);
 	if (outcomeOf(result) === "committed") confirmOperation(world);
 	const upTo = world.now();
@@ -149,7 +149,7 @@ function crashAtMarker(effect: "crashBefore" | "crashAfter"): (world: World) => 
 		const since = world.now();
 		const fault = { service: "DataStore", store: MARKER_STORE, server: host.server, durableOnly: true } as const;
 		const crash = world.faults.add({ ...fault, effect });
-		askAboutDonation(world);
+		beginDonation(world);
 		host.server.spawn(() => host.donate(a, guild));
 		world.waitUntil(() => crash.hits > 0, 60);
 		const crashedAt = world.now();

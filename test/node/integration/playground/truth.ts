@@ -118,6 +118,7 @@ export async function checkClaims(id: string, earlier: Recording, runs: Readonly
 			const { kind, hits, at = 0 } = recording.mishaps.at(-1) ?? {};
 			assert.ok(recording.account.isComplete, "everyone gets back");
 			assert.deepEqual(eventsBefore(recording, at), eventsBefore(earlier, at));
+			if (kind === undefined) assert.ok(recording.measured, "the script finishes without added faults");
 			if (kind === "crash") assert.equal(hits, 1, "a pressed crash happens");
 			checkPlayers(id, recording);
 			checkVerdict(id, recording);
