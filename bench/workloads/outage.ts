@@ -5,6 +5,8 @@ import { TradingGame, TradingServer } from "./tradingServer";
 
 const TRADES_PER_MINUTE = 12;
 const SAMPLE_MINUTES = 2;
+/** How long the first trade runs before the outage begins. A trade of large profiles can finish within a second. */
+const UNDER_WAY_SECONDS = 0.3;
 const RECOVERY_SECONDS = 120;
 
 /** What to play. */
@@ -35,7 +37,7 @@ export function measureOutage({ game: name, seed, minutes }: OutagePlan): Outage
 		forget();
 		const before = heapKb();
 		host.server.spawn(() => market.trade());
-		world.wait(1);
+		world.wait(UNDER_WAY_SECONDS);
 		const [stuck] = market.trades;
 		const outage = world.faults.add({ service: "DataStore", effect: "failBefore" });
 		market.atRandom(TRADES_PER_MINUTE, () => market.trade());
