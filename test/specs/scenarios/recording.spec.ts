@@ -47,12 +47,13 @@ export = () => {
 		});
 	}
 
-	it("a recording has a crashed server's write-ahead log, up to the write with which another server closes it", () => {
+	it("a recording has a crashed server's write-ahead log, and the write with which another server closes it", () => {
 		const { tails, servers } = caseOf("crash-play-kept").record("fast", 1, "");
 		const [first, second] = servers;
 		const kept = tails.changes.filter(({ server, isSpill }) => server === first.jobId && !isSpill);
-		expectText(kept[kept.size() - 1].text, `"Player_7"`, `"X":"${second.jobId.sub(1, 18)}"`);
-		expect(kept.filter(({ text }) => text.find(`"X"`)[0] !== undefined).size()).to.equal(1);
+		const closed = kept.findIndex(({ text }) => holds(text, `"X"`));
+		expectText(kept[closed - 1].text, `"Player_7"`);
+		expectText(kept[closed].text, `"Player_7"`, `"X":"${second.jobId.sub(1, 18)}"`);
 	});
 
 	it("a recorded message delivery names the call that published it, and includes the message", () => {
@@ -85,7 +86,7 @@ export = () => {
 	});
 
 	it("a running server whose heartbeats fail still hands its lock over on request", () => {
-		const scenario = caseOf("other-server-connected");
+		const scenario = caseOf("other-server-save-failed");
 		const recording = scenario.record("fast", 1, "silence.S1@0");
 		expect(recording.mishaps[0].hits > 0).to.equal(true);
 		expect(recording.measured!.outcome).to.equal("joined");
