@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Meaning, meanings } from "../words.ts";
 
 interface Props {
@@ -24,6 +24,10 @@ export function Word({ of, children }: Props) {
 	const hide = (): void => {
 		setPlace(undefined);
 	};
+	// On a device with a mouse and a touch screen, this event follows a tap at once.
+	const onMouseLeave = (): void => {
+		if (document.activeElement !== word.current) hide();
+	};
 	const isShown = place !== undefined;
 	// At once, and not after the next frame: a key that follows quickly has to be heard, too.
 	useLayoutEffect(() => {
@@ -36,17 +40,12 @@ export function Word({ of, children }: Props) {
 		};
 		addEventListener("pointerdown", onPress);
 		addEventListener("keydown", onKey);
+		// The explanation has a fixed position, so it must follow its word.
+		addEventListener("scroll", show, { capture: true });
 		return () => {
 			removeEventListener("pointerdown", onPress);
 			removeEventListener("keydown", onKey);
-		};
-	}, [isShown]);
-	// After the next frame: the focus itself may have scrolled the page.
-	useEffect(() => {
-		if (!isShown) return undefined;
-		addEventListener("scroll", hide, { capture: true, once: true });
-		return () => {
-			removeEventListener("scroll", hide, { capture: true });
+			removeEventListener("scroll", show, { capture: true });
 		};
 	}, [isShown]);
 
@@ -58,7 +57,7 @@ export function Word({ of, children }: Props) {
 				ref={word}
 				aria-describedby={id}
 				onMouseEnter={show}
-				onMouseLeave={hide}
+				onMouseLeave={onMouseLeave}
 				onFocus={show}
 				onBlur={hide}
 				onClick={show}

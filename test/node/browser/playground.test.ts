@@ -185,12 +185,6 @@ test("no request covers a heading", async () => {
 	}
 });
 
-/** Scrolls to a word, and waits for the scroll's event, which would close the word's explanation. */
-async function bringIntoView(word: Locator): Promise<void> {
-	await word.scrollIntoViewIfNeeded();
-	await word.page().evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))");
-}
-
 test("each word says what it means: with the focus, after a tap, under the pointer", async () => {
 	const page = await open("?case=trade-interrupted-4", PHONE);
 	await openDetails(page);
@@ -200,7 +194,6 @@ test("each word says what it means: with the focus, after a tap, under the point
 	const all = page.locator(".word-term");
 	assert.ok((await all.count()) > 10);
 	for (const word of await all.all()) {
-		await bringIntoView(word);
 		await word.focus();
 		const text = await meaning.innerText();
 		assert.ok(text.length > 20 && !/seed/i.test(text), text);
@@ -210,7 +203,6 @@ test("each word says what it means: with the focus, after a tap, under the point
 	await page.keyboard.press("Escape");
 	await meaning.waitFor({ state: "hidden" });
 	const jobId = page.locator(".senders .word-term").first();
-	await bringIntoView(jobId);
 	await jobId.tap();
 	assert.match(await meaning.innerText(), /first characters of the server/);
 	await page.locator(".clock").tap();
