@@ -135,7 +135,10 @@ export async function checkComparison(id: string, runs: ReadonlyArray<Faults>): 
 	const played = await beside(id, ...runs);
 	assert.equal(played.length, 2 * runs.length);
 	for (const [index, { library, account }] of played.entries()) {
-		const { coins, isLoss } = rowOf(account, account.players[0]!);
-		assert.equal(coins, isLoss ? "25 → 0" : "25 → 25", `${library} after ${runs[index >> 1]!.join()}`);
+		const { coins, wait, isLoss } = rowOf(account, account.players[0]!);
+		const run = `${library} after ${runs[index >> 1]!.join()}`;
+		assert.equal(coins, isLoss ? "25 → 0" : "25 → 25", run);
+		// Only a new session can lack coins, so a loss comes with a measured wait.
+		if (isLoss) assert.match(wait, /^\d/, run);
 	}
 }
