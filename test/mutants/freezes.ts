@@ -2,10 +2,12 @@ import { PeerTails } from "../../src/wal/peerTails";
 import { FreezeCheck } from "../../src/wal/freezeCheck";
 import { RunningClock } from "../../src/wal/runningClock";
 import { SessionRewind } from "../../src/session/rewind";
+import { SessionInbox } from "../../src/session/sessionInbox";
 import { Load, RuleMutant } from "./mutant";
 import { classOf, replace } from "./seam";
 
 const checkIn = (load: Load) => classOf<FreezeCheck>(load, "src/wal/freezeCheck", "FreezeCheck");
+const inboxIn = (load: Load) => classOf<SessionInbox<object>>(load, "src/session/sessionInbox", "SessionInbox");
 const rewindIn = (load: Load) => classOf<SessionRewind>(load, "src/session/rewind", "SessionRewind");
 
 /** The rules for a server that freezes. */
@@ -24,6 +26,20 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 		name: "a server that wakes from a freeze checks nothing",
 		rules: ["T4.8"],
 		breaks: (load) => replace(checkIn(load), "isPending", () => () => false),
+	},
+	{
+		name: "a message is applied during the check after a freeze",
+		rules: ["T4.8", "T3.8"],
+		scriptedOnly: "it needs a message that arrives in the same resumption cycle as a leave",
+		breaks: (load) => {
+			let isDelivering = false;
+			replace(checkIn(load), "isPending", (isPending) => (check) => !isDelivering && isPending(check));
+			replace(inboxIn(load), "deliver", (deliver) => (inbox) => {
+				isDelivering = true;
+				deliver(inbox);
+				isDelivering = false;
+			});
+		},
 	},
 	{
 		name: "no session is rewound after a freeze",
@@ -55,6 +71,12 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 		name: "a rewind drops what leave handlers save",
 		rules: ["T3.8"],
 		breaks: (load) => replace(checkIn(load), "onLeave", () => () => {}),
+	},
+	{
+		name: "a rewound session's release waits for the rest of the check",
+		rules: ["T3.8"],
+		scriptedOnly: "it needs a crash or another freeze within seconds of a rewind",
+		breaks: (load) => replace(checkIn(load), "wait", (waitFor) => (check) => waitFor(check)),
 	},
 	{
 		name: "a rewind keeps half of a leave handler's transfer",

@@ -139,6 +139,13 @@ export = () => {
 				},
 				"the server shuts down as it wakes": { afterwards: ({ server }) => server.shutdown() },
 				"a kick takes a second and a half": { kickSeconds: 1.5 },
+				"the server crashes before its check ends": {
+					afterwards: ({ server, world }) => {
+						world.waitUntil(() => server.kicks.some(({ userId }) => userId === BOB), 30);
+						world.wait(2.5);
+						server.crash();
+					},
+				},
 				"the server freezes again between the kicks and the leaves": {
 					afterwards: ({ server, world }) => {
 						world.waitUntil(() => server.kicks.some(({ userId }) => userId === BOB), 30);
