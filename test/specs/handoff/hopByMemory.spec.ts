@@ -69,6 +69,18 @@ export = () => {
 		for (const seed of $range(1, 10)) must(hop(baton, [0.05, 0.25], seed, failFlags) <= 11, `seed ${seed} is late`);
 	});
 
+	it("rule 4.8: a flagged request is delivered at once, even if a read of the requests lags behind", () => {
+		const lagReads = (world: World) =>
+			world.faults.add({
+				service: "MemoryStore",
+				op: "GetAsync",
+				store: REQUESTS_MAP,
+				effect: "stale",
+				seconds: 5,
+			});
+		for (const seed of $range(1, 10)) must(hop(baton, [0.05, 0.25], seed, lagReads) <= 5, `seed ${seed} is late`);
+	});
+
 	it("rule 4.8: a busy server reads its requests only every 9 s while its log has no flag", () => {
 		simulate({}, (world) => {
 			const [first] = settledPair(world);

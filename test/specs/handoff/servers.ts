@@ -168,7 +168,7 @@ export function withoutRequestBox({ world, server }: Game): FaultHandle {
 	return world.faults.add({
 		service: "MemoryStore",
 		store: "CKRequests",
-		op: "GetAsync",
+		key: server.jobId,
 		server,
 		effect: "failBefore",
 	});
