@@ -7,17 +7,17 @@ export interface LeaveCycle<S> {
 	readonly whole: ReadonlyMap<S, LeaveChange>;
 	/** In order, each run of handlers, such as one player's `PlayerRemoving`, with the sessions that it was for. */
 	readonly turns: ReadonlyArray<ReadonlyMap<S, LeaveChange>>;
-	/** True if the game began to send a message. */
-	readonly hasSent: boolean;
+	/** True if the game began a message or a commit. */
+	readonly hasOutgoing: boolean;
 }
 
 /**
  * Returns true if a rewind may keep each session's changes from this cycle, whatever becomes of the others' (rule
- * T3.8). That is so if each turn has changed at most one profile, which was its own, and nothing was sent. Any other
- * change may be half of a transfer. Pure.
+ * T3.8). That is so if each turn has changed at most one profile, which was its own, and no message or commit began.
+ * Any other change may be half of a transfer. Pure.
  */
-export function isSeparable<S>({ whole, turns, hasSent }: LeaveCycle<S>): boolean {
-	if (hasSent) return false;
+export function isSeparable<S>({ whole, turns, hasOutgoing }: LeaveCycle<S>): boolean {
+	if (hasOutgoing) return false;
 	const current = new Map<S, object>();
 	for (const [session, [before]] of whole) current.set(session, before);
 	for (const turn of turns) {

@@ -1,6 +1,7 @@
 import { PeerTails } from "../../src/wal/peerTails";
 import { FreezeCheck } from "../../src/wal/freezeCheck";
 import { RunningClock } from "../../src/wal/runningClock";
+import { LoggedState } from "../../src/session/loggedState";
 import { SessionRewind } from "../../src/session/rewind";
 import { SessionInbox } from "../../src/session/sessionInbox";
 import { Load, RuleMutant } from "./mutant";
@@ -8,6 +9,7 @@ import { classOf, replace } from "./seam";
 
 const checkIn = (load: Load) => classOf<FreezeCheck>(load, "src/wal/freezeCheck", "FreezeCheck");
 const inboxIn = (load: Load) => classOf<SessionInbox<object>>(load, "src/session/sessionInbox", "SessionInbox");
+const loggedIn = (load: Load) => classOf<LoggedState>(load, "src/session/loggedState", "LoggedState");
 const rewindIn = (load: Load) => classOf<SessionRewind>(load, "src/session/rewind", "SessionRewind");
 
 /** The rules for a server that freezes. */
@@ -84,6 +86,34 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => {
 			(load("src/wal/leaveCycle") as { isSeparable: () => boolean }).isSeparable = () => true;
 		},
+	},
+	{
+		name: "a rewind keeps half of a commit that a leave handler begins",
+		rules: ["T3.8"],
+		scriptedOnly: "no leave handler of the search begins a commit",
+		breaks: (load) => {
+			const module = load("src/wal/leaveCycle") as { isSeparable: (cycle: object) => boolean };
+			const { isSeparable } = module;
+			module.isSeparable = (cycle) => isSeparable({ ...cycle, hasOutgoing: false });
+		},
+	},
+	{
+		name: "a rewind drops the leave handlers' changes of a player whose commit waits for the check",
+		rules: ["T3.8"],
+		scriptedOnly: "it needs a trade within seconds of a freeze that ends in a rewind",
+		breaks: (load) => replace(rewindIn(load), "hasUnsentCommit", () => () => false),
+	},
+	{
+		name: "a rewind does not log the leave handlers' changes",
+		rules: ["T3.8"],
+		scriptedOnly: "it needs a rewound session whose release fails until its server has stopped",
+		breaks: (load) => replace(loggedIn(load), "isCurrent", () => () => false),
+	},
+	{
+		name: "a rewind logs the leave handlers' changes on top of an outdated record",
+		rules: ["T3.8"],
+		scriptedOnly: "it needs a trade that is stored during a rewind, whose releases then fail",
+		breaks: (load) => replace(loggedIn(load), "isCurrent", () => () => true),
 	},
 	{
 		name: "a rewind keeps the dropped seconds of a profile that a leave handler changes",

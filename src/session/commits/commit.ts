@@ -1,6 +1,7 @@
 import { BatonError } from "../../errors";
 import { Platform } from "../../platform/platform";
 import { err, Result } from "../../result";
+import { gameCallsOf } from "../../util/threads/gameCalls";
 import { retried } from "../../util/threads/operation";
 import { doubling } from "../../util/threads/retry";
 import { COMMIT } from "../../util/timing";
@@ -64,6 +65,7 @@ export class Commit implements QueuedCommit, RedoCommit {
 		outcomes: ReadonlyArray<readonly [view: CommitView, outcome: object, ids?: ReadonlyArray<string>]>,
 		addEmptyEdits?: () => void,
 	): void {
+		gameCallsOf(this.platform).outgoing += 1;
 		this.ids = new Map(outcomes.map(([view, , ids]) => [view, ids]));
 		this.views = outcomes.map(([view]) => view);
 		for (const [view, outcome] of outcomes) view.show(this, outcome);

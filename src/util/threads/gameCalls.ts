@@ -28,8 +28,8 @@ export class GameCalls {
 	public isTooLate = false;
 	/** The number of `onReleasing` handlers that are running. They may still edit lockless profiles (rule 7.5). */
 	public releasingHandlers = 0;
-	/** How many messages the game has begun to send. */
-	public sends = 0;
+	/** How many messages and commits the game has begun. Each may have a part outside this server's sessions. */
+	public outgoing = 0;
 	/** The threads that wait for a call. Weak, because a thread that the game cancels never returns from its call. */
 	private readonly callers = setmetatable(new Map<thread, CallKind>(), { __mode: "k" });
 	/**
@@ -49,7 +49,7 @@ export class GameCalls {
 	public track<R>(call: () => R, kind: CallKind = "write"): R {
 		const { clock } = this.platform;
 		const [caller, since] = [coroutine.running(), clock()];
-		if (kind === "send") this.sends += 1;
+		if (kind === "send") this.outgoing += 1;
 		if (kind !== "write") this.noteIfEarlier(caller);
 		this.callers.set(caller, kind);
 		this.deferHandlers();

@@ -1,6 +1,6 @@
 import { Server } from "../../../kit/cloud/server";
 import { World } from "../../../kit/cloud/world";
-import { DataDriver, editing, Profile } from "../../../src";
+import { DataDriver, editing, Profile, trade, transaction } from "../../../src";
 import * as ProfileService from "../../../src/dropIn/profileService";
 import * as ProfileStore from "../../../src/dropIn/profileStore";
 import { STORE } from "../game";
@@ -24,6 +24,7 @@ export type LeaveHook = (typeof LEAVE_HOOKS)[number];
 
 /** A player's profile. Use it on its server. */
 export interface Lodger {
+	readonly profile: object;
 	readonly data: () => Readonly<Home>;
 	readonly edit: (change: (data: Home) => void) => unknown;
 	readonly isActive: () => boolean;
@@ -39,6 +40,10 @@ export class HouseServer {
 	public onLeave: (user: number) => void = () => {};
 	/** Mails a gem to a user. Yields. */
 	public mail!: (to: number, gem: string) => void;
+	/** Stores `change` of two users' data in one commit. Yields. */
+	public trade!: (a: number, b: number, change: (a: Home, b: Home) => void) => unknown;
+	/** Mails the first gem in one commit with its removal. Yields. */
+	public post!: (from: number, to: number) => unknown;
 	private open!: (player: Player) => Lodger | undefined;
 	private readonly lodgers = new Map<number, Lodger>();
 	private readonly players = new Map<number, Player>();
@@ -102,6 +107,22 @@ export class HouseServer {
 			editing((data, gem: string) => data.gems.push(gem)),
 		);
 		this.mail = (to, gem) => gift.send(to, gem);
+		const profileOf = (user: number) => this.of(user).profile as Profile<Home>;
+		this.trade = (a, b, change) =>
+			trade(
+				profileOf(a),
+				profileOf(b),
+				editing((dataA, dataB) => {
+					change(dataA, dataB);
+					return true;
+				}),
+			);
+		this.post = (from, to) =>
+			transaction([profileOf(from)], (ctx) => {
+				ctx.send(gift, to, profileOf(from).data.gems[0]);
+				ctx.edit(profileOf(from), (data) => data.gems.shift());
+				return true;
+			});
 		driver.attach();
 		this.open = (player) => {
 			const loaded = driver.waitForProfile(player);
@@ -109,6 +130,7 @@ export class HouseServer {
 			const profile: Profile<Home> = loaded.value;
 			if (this.hook === "driver, onReleasing") profile.onReleasing(() => this.onLeave(player.UserId));
 			return {
+				profile,
 				data: () => profile.data as Home,
 				edit: (change) =>
 					profile.edit((data) => {
@@ -119,9 +141,23 @@ export class HouseServer {
 		};
 	}
 
+	private commitThrough(store: { TradeAsync(profiles: ReadonlyArray<never>, change: () => true): unknown }): void {
+		const commit = (users: Array<number>, change: (...data: Array<Home>) => void): unknown =>
+			store.TradeAsync(
+				users.map((user) => this.of(user).profile as never),
+				() => {
+					change(...users.map((user) => this.of(user).data()));
+					return true;
+				},
+			);
+		this.trade = (a, b, change) => commit([a, b], change);
+		this.post = (from, to) => commit([from], (data) => this.mail(to, data.gems.shift()!));
+	}
+
 	private startProfileStore(): void {
 		const store = ProfileStore.create(this.server.platform).New(STORE, defaults());
 		this.mail = (to, gem) => store.MessageAsync(`Player_${to}`, { gem });
+		this.commitThrough(store);
 		this.open = (player) => {
 			const profile = store.StartSessionAsync(`Player_${player.UserId}`);
 			profile.OnSessionEnd.Connect(() => player.Kick());
@@ -131,6 +167,7 @@ export class HouseServer {
 				processed();
 			});
 			return {
+				profile,
 				data: () => profile.Data,
 				edit: (change) => change(profile.Data),
 				isActive: () => profile.IsActive(),
@@ -143,6 +180,7 @@ export class HouseServer {
 		const store = ProfileService.create(this.server.platform).GetProfileStore(STORE, defaults());
 		this.mail = (to, gem) =>
 			store.GlobalUpdateProfileAsync(`Player_${to}`, (updates) => updates.AddActiveUpdate({ Type: gem }));
+		this.commitThrough(store);
 		this.open = (player) => {
 			const profile = store.LoadProfileAsync(`Player_${player.UserId}`);
 			if (profile === undefined) return undefined;
@@ -150,6 +188,7 @@ export class HouseServer {
 			// Counts a waiting gem, which is enough for the last server.
 			for (const [, { Type }] of profile.GlobalUpdates.GetActiveUpdates()) profile.Data.gems.push(Type);
 			return {
+				profile,
 				data: () => profile.Data,
 				edit: (change) => change(profile.Data),
 				isActive: () => profile.IsActive(),

@@ -1,11 +1,12 @@
 import { simulate } from "../../../kit/cloud/simulate";
+import { Profile } from "../../../src";
 import { create as createService } from "../../../src/dropIn/profileService";
 import { create } from "../../../src/dropIn/profileStore";
 import { CONFLICT, withLeaveChanges } from "../../../src/session/leaveChanges";
 import { isSeparable, LeaveChange } from "../../../src/wal/leaveCycle";
 import { same, textOf } from "../assertions";
 import { keyOf } from "../commits/petShop";
-import { Game, play, playWith, SETTLE_SECONDS } from "../game";
+import { Game, play, playWith, SETTLE_SECONDS, STORE } from "../game";
 import { ANN, BOB, CAT, freezeAndHop, playGifts, QUOTA_SECONDS } from "./gifts";
 import { Home, HouseServer, LEAVE_HOOKS, LeaveHook } from "./houseServer";
 
@@ -13,8 +14,10 @@ const DAN = 4;
 const USERS = [ANN, BOB, CAT, DAN];
 
 interface Story {
-	/** The game's leave handler, for everyone but Ann. */
+	/** The game's leave handler, for everyone but Ann, who only packs her house. */
 	readonly onLeave: (home: HouseServer, user: number) => void;
+	/** Runs before the last edits and the freeze. Yields. */
+	readonly before?: (home: HouseServer) => void;
 	/** Runs during the freeze. */
 	readonly meanwhile?: (home: HouseServer) => void;
 	/** Runs as the server wakes. Yields. */
@@ -36,12 +39,13 @@ function afterRewind(hook: LeaveHook, story: Story): Record<keyof Home, string> 
 			const { edit } = home.join(user);
 			home.server.run(() => edit((data) => data.gems.push(`${user}`)));
 		}
-		home.onLeave = (user) => user !== ANN && story.onLeave(home, user);
+		home.onLeave = (user) => (user === ANN ? pack : story.onLeave)(home, user);
 		for (const player of story.kickSeconds !== undefined ? home.server.platform.players.GetPlayers() : []) {
 			const kickLate = (): void => world.after(story.kickSeconds!, () => home.server.leave(player));
 			(player as unknown as { Kick: Callback }).Kick = kickLate;
 		}
 		world.wait(SETTLE_SECONDS);
+		story.before?.(home);
 		home.server.run(() => {
 			for (const user of USERS) home.of(user).edit((data) => (data.coins += 1));
 			home.give(ANN, BOB);
@@ -69,6 +73,18 @@ function pack(home: HouseServer, user: number): void {
 	home.of(user).edit((data) => (data.house = "packed"));
 }
 
+/** Starts a trade of Cat's gem to Dan. */
+function startTrade(home: HouseServer): void {
+	home.server.spawn(() => home.trade(CAT, DAN, (cat, dan) => dan.gems.push(cat.gems.shift()!)));
+}
+
+/** Shuts the server down while its writes of records fail. Yields. */
+function closeWithoutReleases({ server, world }: HouseServer): void {
+	world.faults.add({ service: "DataStore", op: "UpdateAsync", store: STORE, server, effect: "failBefore" });
+	world.wait(15);
+	server.shutdown();
+}
+
 /** Each player has their own gem again. */
 const REWOUND = "1,2,3,4";
 /** Ann's handler is too late, since another server has her lock. */
@@ -78,9 +94,9 @@ export = () => {
 	describe("rule T3.8: the changes of a resumption cycle", () => {
 		const [a, b, c] = [{}, {}, {}];
 		type Changes = Record<string, LeaveChange>;
-		const separable = (whole: Changes, turns: Array<Changes>, hasSent = false): boolean => {
+		const separable = (whole: Changes, turns: Array<Changes>, hasOutgoing = false): boolean => {
 			const asMap = (changes: Changes) => changes as unknown as Map<string, LeaveChange>;
-			return isSeparable({ whole: asMap(whole), turns: turns.map(asMap), hasSent });
+			return isSeparable({ whole: asMap(whole), turns: turns.map(asMap), hasOutgoing });
 		};
 
 		it("can be kept if each turn has changed only one profile of its own", () => {
@@ -95,7 +111,7 @@ export = () => {
 			);
 		});
 
-		it("cannot if a turn has changed two profiles or another's, or has sent a message", () => {
+		it("cannot if a turn has changed two profiles or another's, or has begun a message or commit", () => {
 			const both: Changes = { ann: [a, b], bob: [a, b] };
 			same(separable(both, [both]), false, "two of its own");
 			same(separable(both, [{ ann: [a, b] }]), false, "a player who stays");
@@ -146,6 +162,15 @@ export = () => {
 						server.crash();
 					},
 				},
+				"a trade waits for the check": { afterwards: startTrade },
+				"a player quits while their trade waits for the check": {
+					afterwards: (home) => {
+						startTrade(home);
+						home.world.wait(0.1);
+						home.leave(CAT);
+					},
+				},
+				"the releases fail until the server has closed": { afterwards: closeWithoutReleases },
 				"the server freezes again between the kicks and the leaves": {
 					afterwards: ({ server, world }) => {
 						world.waitUntil(() => server.kicks.some(({ userId }) => userId === BOB), 30);
@@ -178,6 +203,8 @@ export = () => {
 					home.of(CAT).edit((data) => data.gems.clear());
 					home.server.task.spawn(() => home.mail(DAN, "3"));
 				},
+				"trades an item": startTrade,
+				"mails an item in a commit": (home) => home.server.task.spawn(() => home.post(CAT, DAN)),
 			};
 			for (const [how, transfer] of pairs(TRANSFERS)) {
 				it(`leaves an item where it was if a leave handler ${how} [long]`, () => {
@@ -186,6 +213,18 @@ export = () => {
 					const { gems, house } = afterRewind(hook, { onLeave, meanwhile: (home) => home.leave(CAT) });
 					same(gems, REWOUND, "the gems");
 					same(house.split(",")[BOB - 1], "packed", "the house of a player who leaves later");
+				});
+			}
+
+			for (const seconds of [0.05, 0.3, 0.5, 0.7, 0.9]) {
+				it(`keeps the houses of two players whose trade the freeze interrupts after ${seconds} s [long]`, () => {
+					const before = (home: HouseServer): void => {
+						startTrade(home);
+						home.world.wait(seconds);
+					};
+					const { gems, house } = afterRewind(hook, { onLeave: pack, before, kickSeconds: 0.1 });
+					same(house, PACKED, "the houses");
+					same([REWOUND, "1,2,,4+3"].includes(gems), true, gems);
 				});
 			}
 
@@ -223,6 +262,41 @@ export = () => {
 		const check = ({ house, coins }: Home): boolean => house === "" || coins > 0;
 		const { gems, house } = afterRewind("driver, onReleasing", { onLeave: pack, check });
 		same(`${gems} ${house}`, `${REWOUND} ,,,`, "the data");
+	});
+
+	it("rule T3.8: a rewind logs a house although a save from before the freeze has no response", () => {
+		const before = (home: HouseServer): void => {
+			const { server, world } = home;
+			world.faults.add({ service: "DataStore", op: "UpdateAsync", key: keyOf(CAT), server, effect: "hang" });
+			server.spawn(() => {
+				home.of(CAT).edit((data) => (data.coins += 5));
+				(home.of(CAT).profile as Profile<Home>).save();
+			});
+			world.wait(5);
+		};
+		const { coins, house } = afterRewind("driver, onReleasing", {
+			onLeave: pack,
+			before,
+			afterwards: closeWithoutReleases,
+		});
+		same(`${coins} ${house}`, `0,0,5,0 ${PACKED}`, "the data");
+	});
+
+	it("rule T3.8: the log does not undo a trade that is stored while a rewind waits for it", () => {
+		const before = (home: HouseServer): void => {
+			const { server, world } = home;
+			const write = { service: "DataStore", op: "UpdateAsync", server } as const;
+			const since = world.now();
+			server.spawn(() => {
+				home.trade(CAT, DAN, (cat, dan) => dan.gems.push(cat.gems.shift()!));
+				world.faults.add({ ...write, key: keyOf(CAT), effect: "failBefore" });
+			});
+			world.waitUntil(() => world.trace.durableWrites({ key: keyOf(CAT), since }) > 0);
+			// The check reads Cat's record before the journal is decided.
+			world.faults.add({ ...write, keyPrefix: "CKTxn_", count: 1, effect: "delay", seconds: 2 });
+		};
+		const { gems, house } = afterRewind("driver, PlayerRemoving", { onLeave: pack, before });
+		same(`${gems} ${house.split(",")[DAN - 1]}`, "1,2,,4+3 packed", "the gems and Dan's house");
 	});
 
 	it("rule T3.8: a rewind keeps a house that onReleasing packs, although the game does not kick", () => {
