@@ -202,8 +202,7 @@ test("each word says what it means: with the focus, after a tap, under the point
 	}
 	await page.keyboard.press("Escape");
 	await meaning.waitFor({ state: "hidden" });
-	const jobId = page.locator(".senders .word-term").first();
-	await jobId.tap();
+	await page.locator(".senders .word-term").first().tap();
 	assert.match(await meaning.innerText(), /first characters of the server/);
 	await page.locator(".clock").tap();
 	await meaning.waitFor({ state: "hidden" });
