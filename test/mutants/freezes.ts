@@ -116,6 +116,17 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 		breaks: (load) => replace(loggedIn(load), "isCurrent", () => () => true),
 	},
 	{
+		name: "a rewind releases one player's two profiles before the log has their handlers' changes",
+		rules: ["T3.8"],
+		scriptedOnly: "no game of the search has leave handlers on two profiles of one player",
+		breaks: (load) =>
+			replace(
+				rewindIn(load),
+				"rewind",
+				(rewind) => (session, stored, kept) => rewind(session, stored, kept && { ...kept, isPaired: false }),
+			),
+	},
+	{
 		name: "a rewind keeps the dropped seconds of a profile that a leave handler changes",
 		rules: ["T3.8"],
 		breaks: (load) => {

@@ -12,6 +12,7 @@ const EVENTS = {
 	unsettled: { kind: "unsettled", why: fresh },
 	barred: { kind: "barred", why: fresh },
 	leave: { kind: "leave" },
+	part: { kind: "part" },
 	parted: { kind: "parted" },
 	cut: { kind: "cut", why: fresh },
 	logRelease: { kind: "logRelease" },
@@ -104,6 +105,7 @@ const TABLE: ReadonlyArray<Row> = [
 	{
 		state: { kind: "reserved", phase: "shared", sent: false, leaveAsked: true },
 		after: {
+			part: "parting with data",
 			freeze: "frozen left",
 			send: "shared sent left",
 			settled: "parting with data",
@@ -118,6 +120,7 @@ const TABLE: ReadonlyArray<Row> = [
 	{
 		state: { kind: "reserved", phase: "frozen", sent: false, leaveAsked: true },
 		after: {
+			part: "parting with data",
 			freeze: "frozen left",
 			send: "frozen sent left",
 			settled: "parting with data",
@@ -132,6 +135,7 @@ const TABLE: ReadonlyArray<Row> = [
 	{
 		state: { kind: "reserved", phase: "shared", sent: true, leaveAsked: true },
 		after: {
+			part: "parting with data",
 			freeze: "frozen sent left",
 			send: "shared sent left",
 			settled: "parting with data",
@@ -146,6 +150,7 @@ const TABLE: ReadonlyArray<Row> = [
 	{
 		state: { kind: "reserved", phase: "frozen", sent: true, leaveAsked: true },
 		after: {
+			part: "parting with data",
 			freeze: "frozen sent left",
 			send: "frozen sent left",
 			settled: "parting with data",
@@ -179,6 +184,16 @@ const TABLE: ReadonlyArray<Row> = [
 	{
 		state: { kind: "parting", withData: true },
 		after: { parted: "leaving with data", cut: "parting with data" },
+		writes: ["none", "none", "none", "none"],
+		isActive: true,
+	},
+	{
+		state: {
+			kind: "parting",
+			withData: true,
+			inCommit: { kind: "reserved", phase: "frozen", sent: false, leaveAsked: true },
+		},
+		after: { parted: "frozen left", cut: "parting with data" },
 		writes: ["none", "none", "none", "none"],
 		isActive: true,
 	},

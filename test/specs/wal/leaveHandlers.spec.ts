@@ -6,7 +6,7 @@ import { CONFLICT, withLeaveChanges } from "../../../src/session/leaveChanges";
 import { isSeparable, LeaveChange } from "../../../src/wal/leaveCycle";
 import { same, textOf } from "../assertions";
 import { keyOf } from "../commits/petShop";
-import { Game, play, playWith, SETTLE_SECONDS, STORE } from "../game";
+import { Game, playWith, SETTLE_SECONDS, STORE } from "../game";
 import { ANN, BOB, CAT, freezeAndHop, playGifts, QUOTA_SECONDS } from "./gifts";
 import { Home, HouseServer, LEAVE_HOOKS, LeaveHook } from "./houseServer";
 
@@ -329,32 +329,6 @@ export = () => {
 				world.wait(30);
 				same(`${away.join(BOB).profile.data.coins} ${cat.profile.data.coins}`, expected, "the coins");
 				same(cat.profile.active, true, "the bystander's session");
-			}));
-	}
-
-	for (const hasEarned of [false, true]) {
-		it(`rule T3.8: a rewind keeps ${hasEarned ? "neither half" : "both halves"} of a payout between one player's profiles, if the first has ${hasEarned ? "" : "not "}just changed`, () =>
-			play((home, world) => {
-				const [plots, away] = [home.another("Plots").attach(), new Game(world).attach()];
-				const [ann, bob] = [home.join(ANN), home.join(BOB)];
-				const plot = plots.profile(bob.player);
-				plots.set(plot, 1000).unwrap();
-				world.wait(SETTLE_SECONDS);
-				for (const profile of hasEarned ? [ann.profile, bob.profile, plot] : [ann.profile, bob.profile])
-					home.earn(profile, 1);
-				const till = plot.data.coins;
-				plot.onReleasing(() => plot.set("coins", 0));
-				bob.profile.onReleasing(() => bob.profile.increment("coins", till));
-				home.server.pause();
-				home.server.leave(ann.player);
-				away.join(ANN);
-				home.server.resume();
-				world.wait(30);
-				same(
-					`${plots.coins(keyOf(BOB))} ${home.coins(keyOf(BOB))}`,
-					hasEarned ? "1000 0" : "0 1000",
-					"the till and the wallet",
-				);
 			}));
 	}
 
