@@ -7,9 +7,9 @@ import { VirtualCloud } from "./virtualCloud";
 
 /**
  * How many cases are played at once. Roblox lets one server subscribe to 28 topics. Each virtual server needs one, and a
- * case has three of them at most.
+ * case has three of them at most. Nine would fit, but can use up the request budget.
  */
-const AT_ONCE = 9;
+const AT_ONCE = 8;
 /** These take longest, the first one nearly five minutes. They begin first, so that none is left alone at the end. */
 const LONGEST = [
 	"other-server-stalling",
@@ -34,7 +34,7 @@ const LONGEST = [
 /** These would take too long, and ask nothing of the services that `crash-inventory` does not. */
 const LEFT_OUT = ["crash-after-many-servers", "restart-with-notice"];
 /** The budget that a case needs to start. Running cases read the most, and their updates count as reads too. */
-const BUDGET = { writes: 30, reads: 70 };
+const BUDGET = { writes: 30, reads: 85 };
 /** What a case may take in all. */
 const LIMIT_SECONDS = 480;
 /** A wait may miss its promise by that much: the promises are for Roblox's usual service times. */

@@ -5,7 +5,7 @@ import { runTestProgram } from "../../support/testProgram.ts";
 /** What the place must print in a session on the emulated cloud. The facts are the business of specs. */
 const EXPECTED = [
 	/An earlier check was stopped\. The keys that it had left are removed: 1\./,
-	// The manual says five minutes.
+	// The manual says seven minutes.
 	/done after (?:6 min [3-5]|7 min [0-2])\d s\. (\d+) of \1 as promised/,
 	/ ([1-9]\d*) of \1 working, ([1-9]\d*) of \2 enough\./,
 	/\| found: User\.Id 1 in Enum\.DomainType\.Experience, UserId 1/,
