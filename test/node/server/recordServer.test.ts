@@ -21,16 +21,17 @@ import {
 	TOKEN,
 } from "../../../tools/host/recordServer.ts";
 import { fromRoot } from "../../../tools/lib/root.ts";
-import { type Answer, AS_NEW, send } from "../../../tools/host/serverClient.ts";
+import { type Answer, AS_NEW, rootOf, send } from "../../../tools/host/serverClient.ts";
 
 function bodyOf(n: number, userIds: ReadonlyArray<number> = []): string {
 	return `{ "value": {"n":${n},"x":null,"s":"\\u0000é"}, "userIds": ${JSON.stringify(userIds)}, "metadata": {} }`;
 }
 
 for (const kind of databases) {
-	test(`${kind}: of many writes with one ETag, by two servers, one is taken`, async () => {
+	test(`${kind}: of many writes with one ETag, by two servers, one is taken`, async (t) => {
 		const database = await newPlace(kind);
 		const servers = await Promise.all([0, 1].map(() => startServer(quietOptions(database))));
+		t.after(() => Promise.all(servers.map((server) => server.close())));
 		const urls = servers.map(
 			({ server }) => `http://127.0.0.1:${(server.address() as AddressInfo).port}/records/s/g/`,
 		);
@@ -53,7 +54,6 @@ for (const kind of databases) {
 		assert.equal((await send("GET", `${urls[0]!}?prefix=a%2F`)).text, '{"keys":["a/b %2F?#é."]}');
 		assert.equal((await send("DELETE", urls[1]! + key, { "if-match": second.etag })).status, 204);
 		assert.equal((await send("GET", urls[0]! + key)).status, 404);
-		await Promise.all(servers.map((server) => server.close()));
 	});
 
 	test(`${kind}: the last write of every hour is a version for 30 days after the next one, until the user is erased`, async () => {
@@ -157,8 +157,9 @@ for (const kind of databases) {
 	});
 }
 
-test("requests without the token, without a condition, too large or too many are refused", async () => {
-	const server = await startServer({ ...quietOptions(await newPlace("sqlite")), maxBodyBytes: 1000, maxRate: 50 });
+test("requests without the token, without a condition or too large are refused", async (t) => {
+	const server = await startServer({ ...quietOptions(await newPlace("sqlite")), maxBodyBytes: 1000 });
+	t.after(() => server.close());
 	const root = `http://127.0.0.1:${(server.server.address() as AddressInfo).port}`;
 	const url = `${root}/records/s/g/k`;
 	const statusOf = async (...request: Parameters<typeof send>) => (await send(...request)).status;
@@ -175,9 +176,21 @@ test("requests without the token, without a condition, too large or too many are
 		assert.equal(await statusOf("PUT", url, AS_NEW, body), 400, body);
 	}
 	assert.equal(await statusOf("PUT", url, AS_NEW, `{"value":"${"x".repeat(1000)}"}`), 413);
-	const many = await Promise.all(Array.from({ length: 120 }, () => statusOf("GET", url)));
-	assert.ok(many.includes(429));
-	await server.close();
+});
+
+test("requests above the rate limit are refused until the next second", async (t) => {
+	const server = await startServer({ ...quietOptions(await newPlace("sqlite")), maxRate: 3 });
+	t.after(() => server.close());
+	const url = `${rootOf(server)}/records/s/g/k`;
+	const clock = t.mock.method(performance, "now");
+	const statusesAt = async (milliseconds: number, length: number) => {
+		clock.mock.mockImplementation(() => milliseconds);
+		const answers = await Promise.all(Array.from({ length }, () => send("GET", url)));
+		return answers.map(({ status }) => status).sort();
+	};
+	assert.deepEqual(await statusesAt(1000, 5), [404, 404, 404, 429, 429]);
+	assert.deepEqual(await statusesAt(1999, 1), [429]);
+	assert.deepEqual(await statusesAt(2000, 4), [404, 404, 404, 429]);
 });
 
 // Windows has no signal that asks a process to stop.
