@@ -41,20 +41,22 @@ export class LoggedState {
 		return (left && this.merged(record, left)) ?? this.recovered(record);
 	}
 
-	/**
-	 * Returns the tail for the log from now on. It has the changes of `left` too, in case the release fails, if `record`
-	 * is current enough to compute them.
-	 */
+	/** Returns the tail for the log from now on. It has the changes of `left` if it can, in case the release fails. */
 	public nextTail(record?: StoredRecord, left?: LeaveChange): StoredTail | undefined {
 		const { context, writes } = this.host;
-		const merged = left && record && this.isCurrent(record) ? this.merged(record, left) : undefined;
+		const merged = left && record && this.loggable(record, left);
 		if (merged === undefined) return this.tail;
 		const part = { data: merged.Data as object, migrations: context.gate.migrationNames, messages: this.tail?.I };
 		return writes.unsaved.tailOf(part, false);
 	}
 
+	/** Returns the record with the changes of `left` for the log, or undefined if `record` is too old or refuses them. */
+	public loggable(record: StoredRecord, left: LeaveChange): StoredRecord | undefined {
+		return this.isCurrent(record) ? this.merged(record, left) : undefined;
+	}
+
 	/** Returns the recovered record with the changes of `left`, or undefined if those conflict or it would not load. */
-	public merged(record: StoredRecord, [before, after]: LeaveChange): StoredRecord | undefined {
+	private merged(record: StoredRecord, [before, after]: LeaveChange): StoredRecord | undefined {
 		const { context, name } = this.host;
 		const logged = this.recovered(record);
 		if (!sameData(logged.Meta.Migrations ?? [], context.gate.migrationNames)) return undefined;

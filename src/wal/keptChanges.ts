@@ -29,24 +29,30 @@ export interface KeptChanges {
 }
 
 /**
- * Returns what the leave handlers of `session` have changed, unless one of the same player's profiles cannot keep its
- * changes. Two handlers may have moved an item between them (rule T3.8). Does not yield.
+ * Returns what the leave handlers of each `ending` session have changed. It omits a player if one of their profiles
+ * cannot keep its changes, since two handlers may have moved an item between them (rule T3.8). `all` lists the server's
+ * sessions. Does not yield.
  */
 export function keptChangesOf<S extends KeepingSession>(
-	session: S,
+	ending: ReadonlyArray<S>,
 	all: ReadonlyArray<S>,
 	{ leaves, records }: Findings<S>,
 	stored: FoundTails,
-): KeptChanges | undefined {
-	const left = leaves.kept.get(session);
-	if (left === undefined) return undefined;
-	const isOwn = (other: S): boolean => other.owner() === session.owner();
-	if ([...leaves.refused, ...all.filter((other) => other.hasDelayedHandlers())].some(isOwn)) return undefined;
-	const changed = [...leaves.kept].filter(([other]) => isOwn(other));
-	const isPaired = changed.size() > 1;
-	for (const [other, change] of isPaired ? changed : []) {
-		const record = records.get(other);
-		if (record === undefined || !other.canKeep(stored, change, record)) return undefined;
+): ReadonlyMap<S, KeptChanges> {
+	const byOwner = new Map(ending.map((session) => [session.owner(), new Map<S, LeaveChange>()]));
+	for (const [session, left] of leaves.kept) byOwner.get(session.owner())?.set(session, left);
+	for (const session of leaves.refused) byOwner.delete(session.owner());
+	for (const session of all) if (session.hasDelayedHandlers()) byOwner.delete(session.owner());
+
+	const canKeep = ([session, left]: [S, LeaveChange]): boolean => {
+		const record = records.get(session);
+		return record !== undefined && session.canKeep(stored, left, record);
+	};
+	const kept = new Map<S, KeptChanges>();
+	for (const [, changed] of byOwner) {
+		const isPaired = changed.size() > 1;
+		if (isPaired && ![...changed].every(canKeep)) continue;
+		for (const [session, left] of changed) kept.set(session, { left, record: records.get(session), isPaired });
 	}
-	return { left, record: records.get(session), isPaired };
+	return kept;
 }

@@ -1,5 +1,6 @@
 import { PeerTails } from "../../src/wal/peerTails";
 import { FreezeCheck } from "../../src/wal/freezeCheck";
+import { keptChangesOf } from "../../src/wal/keptChanges";
 import { RunningClock } from "../../src/wal/runningClock";
 import { LoggedState } from "../../src/session/loggedState";
 import { SessionRewind } from "../../src/session/rewind";
@@ -11,6 +12,9 @@ const checkIn = (load: Load) => classOf<FreezeCheck>(load, "src/wal/freezeCheck"
 const inboxIn = (load: Load) => classOf<SessionInbox<object>>(load, "src/session/sessionInbox", "SessionInbox");
 const loggedIn = (load: Load) => classOf<LoggedState>(load, "src/session/loggedState", "LoggedState");
 const rewindIn = (load: Load) => classOf<SessionRewind>(load, "src/session/rewind", "SessionRewind");
+const keptIn = (load: Load) => load("src/wal/keptChanges") as { keptChangesOf: typeof keptChangesOf };
+
+const NO_PAIRS = "no game of the search has leave handlers on two profiles of one player";
 
 /** The rules for a server that freezes. */
 export const freezes: ReadonlyArray<RuleMutant> = [
@@ -118,13 +122,36 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a rewind releases one player's two profiles before the log has their handlers' changes",
 		rules: ["T3.8"],
-		scriptedOnly: "no game of the search has leave handlers on two profiles of one player",
+		scriptedOnly: NO_PAIRS,
 		breaks: (load) =>
 			replace(
 				rewindIn(load),
 				"rewind",
 				(rewind) => (session, stored, kept) => rewind(session, stored, kept && { ...kept, isPaired: false }),
 			),
+	},
+	{
+		name: "a rewind keeps one profile's changes while a commit delays the handlers of the player's other one",
+		rules: ["T3.8"],
+		scriptedOnly: NO_PAIRS,
+		breaks: (load) => {
+			const module = keptIn(load);
+			const original = module.keptChangesOf;
+			module.keptChangesOf = (ending, _all, findings, stored) => original(ending, [], findings, stored);
+		},
+	},
+	{
+		name: "a rewind keeps one profile's changes although it drops those of the player's other one",
+		rules: ["T3.8"],
+		scriptedOnly: NO_PAIRS,
+		breaks: (load) => {
+			const module = keptIn(load);
+			const original = module.keptChangesOf;
+			module.keptChangesOf = (ending, all, findings, stored) => {
+				findings.leaves.refused.clear();
+				return original(ending, all, findings, stored);
+			};
+		},
 	},
 	{
 		name: "a rewind keeps the dropped seconds of a profile that a leave handler changes",
