@@ -53,6 +53,7 @@ export class DataWatch {
 			world.after(LOOK_SECONDS, tick);
 		};
 		tick();
+		users.beforeLeave = () => this.look();
 	}
 
 	/** Samples the data just before and after an action, to separate its changes from loads and other transfers. */
@@ -90,7 +91,11 @@ export class DataWatch {
 		return this.gifts.all().mapFiltered(markOf);
 	}
 
-	private look(): void {
+	/**
+	 * Samples the data. Call this before a session ends too, or a last change back to an earlier value would look like
+	 * the loss of all changes since.
+	 */
+	public look(): void {
 		const { stays, users } = this;
 		while (stays.size() < users.visits.size()) stays.push({ ...users.visits[stays.size()] });
 		const changed = new Map<GameServer, Array<Mover<Stay>>>();

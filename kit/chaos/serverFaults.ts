@@ -19,6 +19,7 @@ export class ServerFaults {
 		private readonly world: World,
 		private readonly injections: Injections,
 		private readonly story: Story,
+		private readonly beforeShutdown: () => void,
 	) {}
 
 	/** Injects a random fault into `server` within `seconds`. */
@@ -46,6 +47,10 @@ export class ServerFaults {
 			server.partition(service);
 			world.after(span, () => server.heal(service));
 		};
+		const shutDown = (): void => {
+			this.beforeShutdown();
+			coroutine.wrap(() => server.shutdown({ order }))();
+		};
 		const loseMemory = (): void => {
 			world.services.memory.memory.flush();
 			world.trace.note(name, MEMORY_LOST);
@@ -56,7 +61,7 @@ export class ServerFaults {
 			[2, blow("crash at a step", () => server.crashAtStep(steps))],
 			[1, blow("pause", pause, `server ${name} freezes for ${span} s`)],
 			[2, blow("outage", cutOff, `server ${name} cannot reach ${service} for ${span} s`)],
-			[2, blow("shutdown", () => coroutine.wrap(() => server.shutdown({ order }))(), `server ${name} closes`)],
+			[2, blow("shutdown", shutDown, `server ${name} closes`)],
 			[0.5, blow("memory", loseMemory, MEMORY_LOST)],
 		]);
 	}

@@ -128,6 +128,32 @@ export = () => {
 			expect(gifts > 0).to.equal(true);
 		});
 
+		it("does not count a transfer as half-saved if it is spent right before a leave [long]", () => {
+			let gifts = 0;
+			for (const seed of $range(1, 30)) {
+				const stored = new Map([1, 2].map((userId) => [userId, { coins: 0 }]));
+				const boot = gameOf(({ platform }) => ({
+					players: 2,
+					dataOf: ({ UserId }) => stored.get(UserId),
+					actions: {
+						give: (player) => {
+							const friend = player.partner()?.player;
+							if (player.userId !== 1 || friend === undefined) return;
+							stored.get(1)!.coins -= 1;
+							stored.get(2)!.coins += 1;
+							// This falls between two samples.
+							platform.task.wait();
+							if (friend.Parent !== undefined) stored.get(2)!.coins = 0;
+						},
+					},
+				}));
+				const felt = figuresOf(seed, boot).felt!;
+				expect(felt.torn).to.equal(0);
+				gifts += felt.gifts;
+			}
+			expect(gifts > 0).to.equal(true);
+		});
+
 		it("detects a transfer while players also earn coins, and does not count a purchase as one", () => {
 			let [gifts, counted] = [0, 0];
 			for (const seed of $range(1, 6)) {
