@@ -10,6 +10,8 @@ export interface GameTables {
 	readonly scanNow: () => object;
 	/** Returns true once the game sees the session as ended, which is before its release begins. */
 	readonly isEndedByGame: () => boolean;
+	/** Returns the one player on this server whose profile this is, if there is one. */
+	readonly owner: () => Player | undefined;
 	/** Ends the session for the game, with its usual signals. */
 	readonly endForGame: () => void;
 }

@@ -62,10 +62,7 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 		name: "edits that an aborted commit drops cause no rewind",
 		rules: ["T4.9"],
 		scriptedOnly: "about one seed in 1,000 has a trade, a gift of its item and a freeze within a second",
-		breaks: (load) =>
-			replace(checkIn(load), "onDropped", (onDropped) => (check) => {
-				if (debug.traceback().find("onTaken")[0] !== undefined) onDropped(check);
-			}),
+		breaks: (load) => replace(checkIn(load), "onDropped", () => () => {}),
 	},
 	{
 		name: "a rewind abandons a redo record",
@@ -152,6 +149,24 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 				return original(ending, all, findings, stored);
 			};
 		},
+	},
+	{
+		name: "a rewind keeps one profile's changes although the lock of the player's other one is taken",
+		rules: ["T3.8"],
+		scriptedOnly: NO_PAIRS,
+		breaks: (load) =>
+			replace(checkIn(load), "onTaken", () => (check, session) => {
+				if (check.isPending() && session.hasUnlogged()) check.onDropped();
+			}),
+	},
+	{
+		name: "a rewind ends one profile before the handlers of the player's other one have run",
+		rules: ["T3.8"],
+		scriptedOnly: NO_PAIRS,
+		breaks: (load) =>
+			replace(rewindIn(load), "dismiss", (dismiss) => (session) => {
+				if (session.hasUnlogged()) dismiss(session);
+			}),
 	},
 	{
 		name: "a rewind keeps the dropped seconds of a profile that a leave handler changes",

@@ -1,5 +1,7 @@
+import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Profile, trade } from "../../../src";
+import { create } from "../../../src/dropIn/profileStore";
 import { same } from "../assertions";
 import { keyOf } from "../commits/petShop";
 import { Coins, Game, playWith, SETTLE_SECONDS, STORE } from "../game";
@@ -12,6 +14,8 @@ interface Scene {
 	readonly home: Game;
 	readonly wallet: Profile<Coins>;
 	readonly plot: Profile<Coins>;
+	/** The drivers of the server to which Ann hops, by store. */
+	readonly away: Record<string, Game>;
 	readonly bystander: Profile<Coins>;
 	/** Starts a trade between Bob and Cat. */
 	readonly startTrade: () => void;
@@ -20,25 +24,33 @@ interface Scene {
 interface Story {
 	/** Runs right before the freeze. May yield. */
 	readonly before?: (scene: Scene) => void;
+	/** Runs during the freeze. May yield. */
+	readonly during?: (scene: Scene) => void;
 	/** Runs as the server wakes. May yield. */
 	readonly afterwards?: (scene: Scene) => void;
 	/** Runs first in the handler of Bob's wallet. */
 	readonly onLeave?: (scene: Scene) => void;
+	/** How long the game's own `onSessionEnd` waits before it kicks, in seconds. */
+	readonly kickSeconds?: number;
 }
 
 /**
  * At Bob's leave, one handler empties the till of his plot, and another pays its 1,000 coins into his wallet. The server
  * freezes, and Ann hops. Returns the till and the wallet as a later server loads them.
  */
-function afterRewind({ before, afterwards, onLeave }: Story): string {
+function afterRewind({ before, during, afterwards, onLeave, kickSeconds }: Story): string {
 	let found!: string;
-	playWith({ profile: "live", maxSeconds: 2000 }, (home, world) => {
-		const [plots, away] = [home.another(PLOTS).attach(), new Game(world).attach()];
+	let kickLater!: (player: Player) => void;
+	const driver = kickSeconds === undefined ? {} : { onSessionEnd: (player: Player) => kickLater(player) };
+	playWith({ profile: "live", maxSeconds: 2000, driver }, (home, world) => {
+		kickLater = (player) => world.after(kickSeconds!, () => home.server.leave(player));
+		const [plots, other] = [home.another(PLOTS).attach(), new Game(world).attach()];
+		const away = { [STORE]: other, [PLOTS]: other.another(PLOTS) };
 		const [ann, bob, cat] = [home.join(ANN), home.join(BOB), home.join(CAT)];
 		const [wallet, plot] = [bob.profile, plots.profile(bob.player)];
 		const startTrade = (): unknown =>
 			home.start(() => trade(wallet, cat.profile, (a, b) => [{ ...a }, { coins: b.coins + 1 }]));
-		const scene: Scene = { world, home, wallet, plot, bystander: home.join(4).profile, startTrade };
+		const scene: Scene = { world, home, wallet, plot, away, bystander: home.join(4).profile, startTrade };
 		plots.set(plot, 1000).unwrap();
 		world.wait(SETTLE_SECONDS);
 		plot.onReleasing(() => plot.set("coins", 0));
@@ -50,7 +62,8 @@ function afterRewind({ before, afterwards, onLeave }: Story): string {
 		for (const { profile } of [ann, bob]) home.earn(profile, 1);
 		home.server.pause();
 		home.server.leave(ann.player);
-		away.join(ANN);
+		other.join(ANN);
+		during?.(scene);
 		home.server.resume();
 		afterwards?.(scene);
 		world.wait(300);
@@ -60,6 +73,11 @@ function afterRewind({ before, afterwards, onLeave }: Story): string {
 		found = `${lastPlots.profile(player).data.coins} ${profile.data.coins}`;
 	});
 	return found;
+}
+
+/** Returns a step in which another server takes Bob's lock in `store`, although he stays. */
+function takeLock(store: string): (scene: Scene) => void {
+	return ({ away: { [store]: other } }) => other.run(() => other.driver.load(keyOf(BOB)).unwrap().release());
 }
 
 const [PAID, UNPAID] = ["0 1000", "1000 0"];
@@ -94,6 +112,48 @@ export = () => {
 				});
 			}
 		}
+
+		it("keeps both halves if the game kicks late, and only the wallet has unlogged changes [long]", () => {
+			for (const kickSeconds of [0.5, 1.5, 2.2, 2.5, 3, 10])
+				same(afterRewind({ kickSeconds }), PAID, `the till and the wallet after ${kickSeconds} s`);
+		});
+
+		for (const store of [PLOTS, STORE]) {
+			it(`keeps neither half if another server takes only the lock in ${store}`, () =>
+				same(afterRewind({ during: takeLock(store) }), UNPAID, "the till and the wallet"));
+		}
+
+		it("keeps neither half if another server takes only one of a drop-in's locks", () => {
+			simulate({ profile: "live", maxSeconds: 2000 }, (world) => {
+				const start = () => {
+					const server = world.startServer();
+					const library = server.run(() => create(server.platform));
+					const open = (store: string, Steal = false) =>
+						server.run(() => library.New(store, { coins: 0 }).StartSessionAsync(keyOf(BOB), { Steal })!);
+					return { server, open };
+				};
+				const [home, away] = [start(), start()];
+				const bob = home.server.join(BOB);
+				const [wallet, plot] = [home.open(STORE), home.open(PLOTS)];
+				home.server.run(() => {
+					plot.Data.coins = 1000;
+					plot.Save();
+					plot.OnLastSave.Connect(() => (plot.Data.coins = 0));
+					wallet.OnLastSave.Connect(() => (wallet.Data.coins += 1000));
+					plot.OnSessionEnd.Connect(() => bob.Kick());
+					home.server.platform.players.PlayerRemoving.Connect(() => wallet.EndSession());
+				});
+				world.wait(SETTLE_SECONDS);
+				home.server.run(() => [wallet, plot].forEach(({ Data }) => (Data.coins += 1)));
+				home.server.pause();
+				world.wait(15);
+				// `Steal` sends no release request, so the plot's listener never runs.
+				const till = away.open(PLOTS, true).Data.coins;
+				home.server.resume();
+				world.wait(60);
+				same(`${till} ${away.open(STORE).Data.coins}`, UNPAID, "the till and the wallet");
+			});
+		});
 
 		it("keeps both halves beside an unsent trade, even if a handler calls release", () => {
 			const story: Story = {
