@@ -131,7 +131,7 @@ export = () => {
 	});
 
 	for (const api of ["driver", "drop-in"] as const) {
-		it(`rule T5.17: builders make at most 9 writes per player per minute, and no save is throttled (${api}) [long]`, () => {
+		it(`rule T5.17: builders make at most 9 writes per player per minute, and no save is throttled (${api}) [full]`, () => {
 			const [players, minutes] = [12, 4];
 			simulate({ profile: "live" }, (world) => {
 				const host = new GiftServer(world, api);
