@@ -71,14 +71,20 @@ const FIRST_ENTRIES = {
 	"Baton: Player_7 could not be saved, and the server keeps trying. [save_failing]": "warnings.html#save_failing",
 };
 
-/** Returns the address of a search's first result, without the leading slash. */
-async function firstResult(page: Page, site: string, term: string): Promise<string> {
+/** Returns the address of each term's first search result, without the leading slash. */
+async function firstResults(page: Page, site: string, terms: ReadonlyArray<string>): Promise<Array<[string, string]>> {
 	await page.goto(`${site}ship.html`, { waitUntil: "networkidle" });
-	// The search box restores its last query from the session.
-	await page.evaluate("sessionStorage.clear()");
 	await page.locator("#local-search button").click();
-	await page.locator("#localsearch-input").fill(term);
-	return (await page.locator("a.result").first().getAttribute("href"))!.slice(1);
+	const [input, first] = [page.locator("#localsearch-input"), page.locator("a.result").first()];
+	const found: Array<[string, string]> = [];
+	for (const term of terms) {
+		// Clear the last term's results, which would otherwise pass for this one's.
+		await input.clear();
+		await first.waitFor({ state: "detached" });
+		await input.fill(term);
+		found.push([term, (await first.getAttribute("href"))!.slice(1)]);
+	}
+	return found;
 }
 
 const browser = await startChromium();
@@ -88,17 +94,15 @@ const page = await browser.newPage();
 after(() => Promise.all([browser.close(), site.close()]));
 
 test("the search lists the expected page first", async () => {
-	const found: Record<string, string> = {};
-	for (const term of Object.keys(FIRST_RESULTS))
-		found[term] = (await firstResult(page, site.url, term)).replace(/\.html.*/, "");
-	assert.deepEqual(found, FIRST_RESULTS);
+	const found = await firstResults(page, site.url, Object.keys(FIRST_RESULTS));
+	const pages = found.map(([term, address]) => [term, address.replace(/\.html.*/, "")]);
+	assert.deepEqual(Object.fromEntries(pages), FIRST_RESULTS);
 });
 
 test("a search for a name lists its entry first", async () => {
-	const found: Record<string, string> = {};
-	for (const name of Object.keys(FIRST_ENTRIES))
-		found[name] = (await firstResult(page, site.url, name)).replace("reference/", "");
-	assert.deepEqual(found, FIRST_ENTRIES);
+	const found = await firstResults(page, site.url, Object.keys(FIRST_ENTRIES));
+	const entries = found.map(([name, address]) => [name, address.replace("reference/", "")]);
+	assert.deepEqual(Object.fromEntries(entries), FIRST_ENTRIES);
 });
 
 test("an unknown address gets the site's 404 page", async () => {
