@@ -48,7 +48,7 @@ export class Purger {
 		if (others.isEmpty()) return ok(found.value.versions.filter(isOther));
 		const message =
 			`Baton: nothing was erased: user ${userId} also has ${namesOf(others)}. Check --store, --scope and --key, ` +
-			`which name "${keys[0]}" in store "${this.store}". ` +
+			`which name "${keys[0]}" in store "${this.store}", scope "${this.scope}". ` +
 			"If those records must go too, first erase each with its own flags and --keep-versions (the option purge: false) or " +
 			"driver.erase, and then purge. To leave them, erase this one with --keep-versions";
 		return err(new BatonError("invalid_record", message, { store: this.store, retryable: false }));
