@@ -128,9 +128,9 @@ export = () => {
 			expect(gifts > 0).to.equal(true);
 		});
 
-		it("does not count a transfer as half-saved if it is spent right before a leave [long]", () => {
+		it("does not count a transfer as half-saved if it is spent right before a leave or shutdown [long]", () => {
 			let gifts = 0;
-			for (const seed of $range(1, 30)) {
+			for (const seed of $range(1, 120)) {
 				const stored = new Map([1, 2].map((userId) => [userId, { coins: 0 }]));
 				const boot = gameOf(({ platform }) => ({
 					players: 2,
@@ -150,6 +150,34 @@ export = () => {
 				const felt = figuresOf(seed, boot).felt!;
 				expect(felt.torn).to.equal(0);
 				gifts += felt.gifts;
+			}
+			expect(gifts > 0).to.equal(true);
+		});
+
+		it("sees each transfer that an exploiter's late call makes [long]", () => {
+			let gifts = 0;
+			for (const seed of $range(1, 6)) {
+				const moments = new Set<number>();
+				const loaded = new Map<Player, { coins: number }>();
+				const boot = gameOf(() => ({
+					players: 2,
+					exploiters: true,
+					dataOf: (player) => loaded.get(player) ?? loaded.set(player, { coins: 0 }).get(player),
+					actions: { give: (player) => player.fire("Give", 5) },
+				}));
+				const give = (server: Server): void => {
+					const [from, to] = server.players().mapFiltered((player) => loaded.get(player));
+					if (to === undefined || moments.has(server.world.now())) return;
+					moments.add(server.world.now());
+					from.coins -= 1;
+					to.coins += 1;
+				};
+				const { felt } = figuresOf(seed, (server, wiring) => ({
+					...boot(server, wiring),
+					fire: () => give(server),
+				}));
+				expect(felt!.gifts).to.equal(moments.size());
+				gifts += moments.size();
 			}
 			expect(gifts > 0).to.equal(true);
 		});
