@@ -129,7 +129,7 @@ export = () => {
 					const server = world.startServer();
 					const library = server.run(() => create(server.platform));
 					const open = (store: string, Steal = false) =>
-						server.run(() => library.New(store, { coins: 0 }).StartSessionAsync(keyOf(BOB), { Steal })!);
+						server.run(() => library.New(store, { coins: 0 }).StartSessionAsync(keyOf(BOB), { Steal }));
 					return { server, open };
 				};
 				const [home, away] = [start(), start()];
