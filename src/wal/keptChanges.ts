@@ -5,8 +5,6 @@ import { LeaveWatch, WatchedSession } from "./leaveWatch";
 
 /** What {@link keptChangesOf} needs from a session. No method yields. */
 export interface KeepingSession extends WatchedSession {
-	/** Returns the session's player, or the session itself if none is known. */
-	owner(): object;
 	/** Returns true if a rewind would keep `left` and could log it, given the stored `record`. */
 	canKeep(stored: FoundTails, left: LeaveChange, record: StoredRecord): boolean;
 	/** Returns true if a commit still delays the session's `onReleasing` handlers. */
@@ -39,10 +37,10 @@ export function keptChangesOf<S extends KeepingSession>(
 	{ leaves, records }: Findings<S>,
 	stored: FoundTails,
 ): ReadonlyMap<S, KeptChanges> {
-	const byOwner = new Map(ending.map((session) => [session.owner(), new Map<S, LeaveChange>()]));
-	for (const [session, left] of leaves.kept) byOwner.get(session.owner())?.set(session, left);
-	for (const session of leaves.refused) byOwner.delete(session.owner());
-	for (const session of all) if (session.hasDelayedHandlers()) byOwner.delete(session.owner());
+	const byOwner = new Map(ending.map((session) => [leaves.ownerOf(session), new Map<S, LeaveChange>()]));
+	for (const [session, left] of leaves.kept) byOwner.get(leaves.ownerOf(session))?.set(session, left);
+	for (const owner of leaves.refused) byOwner.delete(owner);
+	for (const session of all) if (session.hasDelayedHandlers()) byOwner.delete(leaves.ownerOf(session));
 
 	const canKeep = ([session, left]: [S, LeaveChange]): boolean => {
 		const record = records.get(session);

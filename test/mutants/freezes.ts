@@ -160,6 +160,12 @@ export const freezes: ReadonlyArray<RuleMutant> = [
 			}),
 	},
 	{
+		name: "a profile that the game releases in a player's leave does not count as that player's",
+		rules: ["T3.8"],
+		scriptedOnly: NO_PAIRS,
+		breaks: (load) => replace(checkIn(load), "onRelease", () => () => {}),
+	},
+	{
 		name: "a rewind ends one profile before the handlers of the player's other one have run",
 		rules: ["T3.8"],
 		scriptedOnly: NO_PAIRS,

@@ -1,11 +1,11 @@
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
-import { Profile, trade } from "../../../src";
+import { Profile, trade, transaction } from "../../../src";
 import { create } from "../../../src/dropIn/profileStore";
 import { same } from "../assertions";
 import { keyOf } from "../commits/petShop";
 import { Coins, Game, playWith, SETTLE_SECONDS, STORE } from "../game";
-import { ANN, BOB, CAT } from "./gifts";
+import { ANN, BOB, CAT, freezeAndHop, playGifts } from "./gifts";
 
 const PLOTS = "Plots";
 
@@ -32,22 +32,28 @@ interface Story {
 	readonly onLeave?: (scene: Scene) => void;
 	/** How long the game's own `onSessionEnd` waits before it kicks, in seconds. */
 	readonly kickSeconds?: number;
+	/** Whether the game loads the plot by its key, and releases it in `PlayerRemoving`. */
+	readonly isUnattached?: boolean;
 }
 
 /**
  * At Bob's leave, one handler empties the till of his plot, and another pays its 1,000 coins into his wallet. The server
  * freezes, and Ann hops. Returns the till and the wallet as a later server loads them.
  */
-function afterRewind({ before, during, afterwards, onLeave, kickSeconds }: Story): string {
+function afterRewind({ before, during, afterwards, onLeave, kickSeconds, isUnattached }: Story): string {
 	let found!: string;
 	let kickLater!: (player: Player) => void;
 	const driver = kickSeconds === undefined ? {} : { onSessionEnd: (player: Player) => kickLater(player) };
 	playWith({ profile: "live", maxSeconds: 2000, driver }, (home, world) => {
 		kickLater = (player) => world.after(kickSeconds!, () => home.server.leave(player));
-		const [plots, other] = [home.another(PLOTS).attach(), new Game(world).attach()];
+		const [plots, other] = [home.another(PLOTS), new Game(world).attach()];
+		if (!isUnattached) plots.attach();
 		const away = { [STORE]: other, [PLOTS]: other.another(PLOTS) };
 		const [ann, bob, cat] = [home.join(ANN), home.join(BOB), home.join(CAT)];
-		const [wallet, plot] = [bob.profile, plots.profile(bob.player)];
+		const wallet = bob.profile;
+		const plot = isUnattached ? plots.run(() => plots.driver.load(keyOf(BOB)).unwrap()) : plots.profile(bob.player);
+		if (isUnattached)
+			home.server.platform.players.PlayerRemoving.Connect((player) => player === bob.player && plot.release());
 		const startTrade = (): unknown =>
 			home.start(() => trade(wallet, cat.profile, (a, b) => [{ ...a }, { coins: b.coins + 1 }]));
 		const scene: Scene = { world, home, wallet, plot, away, bystander: home.join(4).profile, startTrade };
@@ -84,12 +90,16 @@ const [PAID, UNPAID] = ["0 1000", "1000 0"];
 
 export = () => {
 	describe("rule T3.8: a rewind of a payout between one player's two profiles", () => {
-		it("keeps both halves", () => same(afterRewind({}), PAID, "the till and the wallet"));
+		for (const isUnattached of [false, true]) {
+			const how = isUnattached ? "loaded by its key" : "attached";
+			it(`keeps both halves if the plot is ${how}`, () =>
+				same(afterRewind({ isUnattached }), PAID, "the till and the wallet"));
 
-		it("keeps neither half if the till has just changed", () => {
-			const before = ({ home, plot }: Scene): unknown => home.earn(plot, 1);
-			same(afterRewind({ before }), UNPAID, "the till and the wallet");
-		});
+			it(`keeps neither half if the till has just changed, and the plot is ${how}`, () => {
+				const before = ({ home, plot }: Scene): unknown => home.earn(plot, 1);
+				same(afterRewind({ before, isUnattached }), UNPAID, "the till and the wallet");
+			});
+		}
 
 		for (const store of [PLOTS, STORE]) {
 			for (const [seconds, expected] of [
@@ -155,12 +165,45 @@ export = () => {
 			});
 		});
 
+		it("keeps neither half if the till has just changed, and a drop-in's plot names no user", () => {
+			playGifts("drop-in", (scene) => {
+				const { home, away, world } = scene;
+				const open = ({ server }: typeof home, store: string, key: string) =>
+					server.run(() => create(server.platform).New(store, { coins: 0 }).StartSessionAsync(key));
+				home.server.platform.players.PlayerRemoving.Connect(({ UserId }) => {
+					if (UserId === BOB) [plot, wallet].forEach((profile) => profile.EndSession());
+				});
+				const [wallet, plot] = [open(home, "Wallets", keyOf(BOB)), open(home, PLOTS, "Meadow")];
+				home.server.run(() => {
+					plot.Data.coins = 1000;
+					plot.Save();
+					plot.OnLastSave.Connect(() => (plot.Data.coins = 0));
+					wallet.OnLastSave.Connect(() => (wallet.Data.coins += 1000));
+				});
+				world.wait(SETTLE_SECONDS);
+				home.edit(ANN, (data) => (data.coins += 1));
+				home.server.run(() => [wallet, plot].forEach(({ Data }) => (Data.coins += 1)));
+				freezeAndHop(scene, ANN);
+				world.wait(60);
+				const [till, coins] = [open(away, PLOTS, "Meadow"), open(away, "Wallets", keyOf(BOB))];
+				same(`${till.Data.coins} ${coins.Data.coins}`, UNPAID, "the till and the wallet");
+			});
+		});
+
 		it("keeps both halves beside an unsent trade, even if a handler calls release", () => {
 			const story: Story = {
 				afterwards: ({ startTrade }) => startTrade(),
 				onLeave: ({ wallet }) => wallet.release(),
 			};
 			same(afterRewind(story), PAID, "the till and the wallet");
+		});
+
+		it("keeps both halves if a transaction of the plot starts after the kick", () => {
+			const afterwards = ({ world, home, plot, bystander }: Scene): void => {
+				world.waitUntil(() => home.server.kicks.some(({ userId }) => userId === BOB), 30);
+				home.start(() => transaction([plot, bystander], (context) => context.set(bystander, { coins: 1 })));
+			};
+			same(afterRewind({ afterwards }), PAID, "the till and the wallet");
 		});
 
 		it("keeps neither half if a half-written trade delays the wallet's handler", () => {
