@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { HOUR } from "../../../server/src/database.ts";
 import { UsageError } from "../../../server/src/input.ts";
@@ -32,9 +31,7 @@ for (const kind of databases) {
 		const database = await newPlace(kind);
 		const servers = await Promise.all([0, 1].map(() => startServer(quietOptions(database))));
 		t.after(() => Promise.all(servers.map((server) => server.close())));
-		const urls = servers.map(
-			({ server }) => `http://127.0.0.1:${(server.address() as AddressInfo).port}/records/s/g/`,
-		);
+		const urls = servers.map((server) => `${rootOf(server)}/records/s/g/`);
 		const key = encodeURIComponent("a/b %2F?#é.");
 		const race = async (headers: object, from: number): Promise<Answer> => {
 			const answers = await Promise.all(
@@ -115,7 +112,7 @@ for (const kind of databases) {
 	test(`${kind}: a purge deletes the versions of a user and of the named keys, and no record`, async (t) => {
 		const server = await startServer(quietOptions(await newPlace(kind)));
 		t.after(() => server.close());
-		const root = `http://127.0.0.1:${(server.server.address() as AddressInfo).port}`;
+		const root = rootOf(server);
 		const json = async (...request: Parameters<typeof send>) =>
 			JSON.parse((await send(...request)).text) as unknown;
 		const users = {
@@ -160,7 +157,7 @@ for (const kind of databases) {
 test("requests without the token, without a condition or too large are refused", async (t) => {
 	const server = await startServer({ ...quietOptions(await newPlace("sqlite")), maxBodyBytes: 1000 });
 	t.after(() => server.close());
-	const root = `http://127.0.0.1:${(server.server.address() as AddressInfo).port}`;
+	const root = rootOf(server);
 	const url = `${root}/records/s/g/k`;
 	const statusOf = async (...request: Parameters<typeof send>) => (await send(...request)).status;
 	for (const method of ["GET", "HEAD"])
@@ -218,7 +215,7 @@ test(
 	async () => {
 		const postgres = await sharedPostgres();
 		const server = await startServer(quietOptions(await postgres.newPlace()));
-		const url = `http://127.0.0.1:${(server.server.address() as AddressInfo).port}/records/s/g/`;
+		const url = `${rootOf(server)}/records/s/g/`;
 		const answered: Array<string> = [];
 		let isOver = false;
 		const write = async (writer: number): Promise<void> => {
