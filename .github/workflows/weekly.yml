@@ -35,7 +35,7 @@ jobs:
                     - mutate
                     - mutate -- --search
                     - mutate -- --lifetimes
-                    # Includes the measurements that test:rest omits.
+                    # Includes the tests that test:rest omits.
                     - test:all
                     # The short specs, compiled as on live servers.
                     - test:quick -- --optimize

@@ -2,7 +2,7 @@ import { filesBelow, fromRoot } from "../lib/root.ts";
 
 /**
  * The tests of `npm test`, of `npm run test:rest` and of `npm run test:all`. The first two have no test in common.
- * The third adds the tests that only measure.
+ * The third adds measurements and the slowest tests.
  */
 export type Scope = "short" | "rest" | "all";
 
