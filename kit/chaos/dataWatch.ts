@@ -53,7 +53,6 @@ export class DataWatch {
 			world.after(LOOK_SECONDS, tick);
 		};
 		tick();
-		users.beforeLeave = () => this.look();
 	}
 
 	/** Samples the data just before and after an action, to separate its changes from loads and other transfers. */
