@@ -39,7 +39,7 @@ export function keptChangesOf<S extends KeepingSession>(
 ): ReadonlyMap<S, KeptChanges> {
 	const byOwner = new Map(ending.map((session) => [leaves.ownerOf(session), new Map<S, LeaveChange>()]));
 	for (const [session, left] of leaves.kept) byOwner.get(leaves.ownerOf(session))?.set(session, left);
-	for (const owner of leaves.refused) byOwner.delete(owner);
+	for (const session of leaves.refused) byOwner.delete(leaves.ownerOf(session));
 	for (const session of all) if (session.hasDelayedHandlers()) byOwner.delete(leaves.ownerOf(session));
 
 	const canKeep = ([session, left]: [S, LeaveChange]): boolean => {

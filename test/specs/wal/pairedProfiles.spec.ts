@@ -52,8 +52,10 @@ function afterRewind({ before, during, afterwards, onLeave, kickSeconds, isUnatt
 		const [ann, bob, cat] = [home.join(ANN), home.join(BOB), home.join(CAT)];
 		const wallet = bob.profile;
 		const plot = isUnattached ? plots.run(() => plots.driver.load(keyOf(BOB)).unwrap()) : plots.profile(bob.player);
+		const releasePlot = (player: Player): unknown => player === bob.player && plot.release();
+		// Connect right after the last load, so that the game's handler is newer than Baton's.
 		if (isUnattached)
-			home.server.platform.players.PlayerRemoving.Connect((player) => player === bob.player && plot.release());
+			home.driver.onReady.connect(() => home.server.platform.players.PlayerRemoving.Connect(releasePlot));
 		const startTrade = (): unknown =>
 			home.start(() => trade(wallet, cat.profile, (a, b) => [{ ...a }, { coins: b.coins + 1 }]));
 		const scene: Scene = { world, home, wallet, plot, away, bystander: home.join(4).profile, startTrade };
@@ -129,8 +131,10 @@ export = () => {
 		});
 
 		for (const store of [PLOTS, STORE]) {
-			it(`keeps neither half if another server takes only the lock in ${store}`, () =>
-				same(afterRewind({ during: takeLock(store) }), UNPAID, "the till and the wallet"));
+			it(`keeps neither half if another server takes only the lock in ${store}`, () => {
+				for (const isUnattached of [false, true])
+					same(afterRewind({ during: takeLock(store), isUnattached }), UNPAID, "the till and the wallet");
+			});
 		}
 
 		it("keeps neither half if another server takes only one of a drop-in's locks", () => {
@@ -165,30 +169,40 @@ export = () => {
 			});
 		});
 
-		it("keeps neither half if the till has just changed, and a drop-in's plot names no user", () => {
-			playGifts("drop-in", (scene) => {
-				const { home, away, world } = scene;
-				const open = ({ server }: typeof home, store: string, key: string) =>
-					server.run(() => create(server.platform).New(store, { coins: 0 }).StartSessionAsync(key));
-				home.server.platform.players.PlayerRemoving.Connect(({ UserId }) => {
-					if (UserId === BOB) [plot, wallet].forEach((profile) => profile.EndSession());
-				});
-				const [wallet, plot] = [open(home, "Wallets", keyOf(BOB)), open(home, PLOTS, "Meadow")];
-				home.server.run(() => {
-					plot.Data.coins = 1000;
-					plot.Save();
-					plot.OnLastSave.Connect(() => (plot.Data.coins = 0));
-					wallet.OnLastSave.Connect(() => (wallet.Data.coins += 1000));
-				});
-				world.wait(SETTLE_SECONDS);
-				home.edit(ANN, (data) => (data.coins += 1));
-				home.server.run(() => [wallet, plot].forEach(({ Data }) => (Data.coins += 1)));
-				freezeAndHop(scene, ANN);
-				world.wait(60);
-				const [till, coins] = [open(away, PLOTS, "Meadow"), open(away, "Wallets", keyOf(BOB))];
-				same(`${till.Data.coins} ${coins.Data.coins}`, UNPAID, "the till and the wallet");
-			});
-		});
+		for (const [how, plotKey, leaveSeconds] of [
+			["a drop-in's plot names no user", "Meadow", undefined],
+			["a drop-in's player has left before the freeze", keyOf(BOB), 0.5],
+		] as const) {
+			it(`keeps neither half if the till has just changed, and ${how}`, () =>
+				playGifts("drop-in", (scene) => {
+					const { home, away, world } = scene;
+					const open = ({ server }: typeof home, store: string, key: string) =>
+						server.run(() => create(server.platform).New(store, { coins: 0 }).StartSessionAsync(key));
+					home.server.platform.players.PlayerRemoving.Connect(({ UserId }) => {
+						if (UserId !== BOB) return;
+						for (const profile of [plot, wallet]) {
+							if (leaveSeconds !== undefined) home.server.task.wait(leaveSeconds);
+							profile.EndSession();
+						}
+					});
+					const [wallet, plot] = [open(home, "Wallets", keyOf(BOB)), open(home, PLOTS, plotKey)];
+					home.server.run(() => {
+						plot.Data.coins = 1000;
+						plot.Save();
+						plot.OnLastSave.Connect(() => (plot.Data.coins = 0));
+						wallet.OnLastSave.Connect(() => (wallet.Data.coins += 1000));
+					});
+					world.wait(SETTLE_SECONDS);
+					if (leaveSeconds !== undefined) home.leave(BOB);
+					world.wait(0.1);
+					home.edit(ANN, (data) => (data.coins += 1));
+					home.server.run(() => [wallet, plot].forEach(({ Data }) => (Data.coins += 1)));
+					freezeAndHop(scene, ANN);
+					world.wait(60);
+					const [till, coins] = [open(away, PLOTS, plotKey), open(away, "Wallets", keyOf(BOB))];
+					same(`${till.Data.coins} ${coins.Data.coins}`, UNPAID, "the till and the wallet");
+				}));
+		}
 
 		it("keeps both halves beside an unsent trade, even if a handler calls release", () => {
 			const story: Story = {
