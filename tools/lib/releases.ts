@@ -8,7 +8,7 @@ import { step } from "./report.ts";
 import { fromRoot } from "./root.ts";
 
 /** The commit of the last release. */
-export const LAST_RELEASE = "7c2a3f5c";
+export const LAST_RELEASE = "0e80fafe";
 
 /** Why a comparison with the last release cannot run. */
 export const RELEASE_MISSING = "the last release is missing. Clone the whole history, or run: git fetch --unshallow";

@@ -95,11 +95,11 @@ export = () => {
 		});
 	}
 
-	it("the last release refunds a batch's open request, and creates nothing [long]", () => {
+	it("the last release finishes a batch's open request, and creates nothing [long]", () => {
 		for (const step of $range(0, 11)) {
 			const { coins, eggs, sold } = interrupted("leave", step / 5, "released");
 			same(coins + PRICE * eggs.size(), 1000, `the value after ${step / 5} s`);
-			must(eggs.size() <= sold, "an unsold egg was given");
+			same(eggs.size(), sold, `the eggs after ${step / 5} s`);
 		}
 	});
 
