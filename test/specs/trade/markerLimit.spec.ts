@@ -104,7 +104,7 @@ export = () => {
 						host.baton.trade(payer, payee, (_, yours) => [plus(withPlot(after), -10), plus(yours, 10)]),
 					);
 					same(traded.unwrap(), "committed", "the result");
-					same(hasUsedJournal(world), usesJournal || builds[0] === "released", "the use of a journal");
+					same(hasUsedJournal(world), usesJournal, "the use of a journal");
 					host.server.crash();
 					const coins = [7, 8].map((user) => other.joinUntilIn(user, 900).profile.data.coins);
 					same(coins.join(" "), "90 110", "the coins");
