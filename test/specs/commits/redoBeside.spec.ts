@@ -196,16 +196,22 @@ export = () => {
 		});
 	});
 
-	/** Bob gives his new pet to Cat while each is in a stuck commit. Cat's ends in a shutdown, with the log down. */
-	function closeWithTwoCommits(shop: PetShop, seconds: number, isTradeStuck: boolean): void {
+	/** Bob gives his new pet to Cat while each is in a stuck commit. Then the log fails. */
+	function stickTwoCommits(shop: PetShop) {
 		const cat = shop.of(CAT);
 		const outages = [CAT, BOB].map((user) => shop.outage({ key: keyOf(user) }));
-		shop.start(() => transaction([cat], (ctx) => ctx.edit(cat, (data) => (data.coins += 5))));
+		const commit = shop.start(() => transaction([cat], (ctx) => ctx.edit(cat, (data) => (data.coins += 5))));
 		shop.begin("trade");
 		shop.give(BOB, CAT);
 		shop.pay(BOB);
 		shop.world.wait(12);
 		for (const service of ["DataStore", "MemoryStore"] as const) shop.outage({ service, store: TAILS_NAME });
+		return { outages, commit };
+	}
+
+	/** Like {@link stickTwoCommits}, and Cat's commit ends `seconds` into a shutdown. */
+	function closeWithTwoCommits(shop: PetShop, seconds: number, isTradeStuck: boolean): void {
+		const { outages } = stickTwoCommits(shop);
 		shop.pay(CAT);
 		shop.start(() => {
 			shop.server.task.wait(seconds);
@@ -239,6 +245,40 @@ export = () => {
 			);
 		});
 	}
+
+	/** Like {@link stickTwoCommits}, and only Cat's commit ends. */
+	function endOneOfTwoCommits(shop: PetShop): void {
+		const { outages, commit } = stickTwoCommits(shop);
+		outages[0].remove();
+		shop.world.waitUntil(() => commit.answer !== undefined, 60);
+		shop.pay(CAT);
+	}
+
+	it("rule E21: one player's save on a running server does not invalidate the redo record of another stuck trade", () => {
+		playPets(
+			(shop, other, world) => {
+				endOneOfTwoCommits(shop);
+				shop.start(() => shop.of(CAT).save());
+				world.wait(10);
+				shop.server.crash();
+				expect(state(other)).to.equal(WHOLE);
+			},
+			{ profile: "near" },
+		);
+	});
+
+	it("rule E21: that save waits for only about 14 s if the log keeps failing", () => {
+		playPets(
+			(shop, _, world) => {
+				endOneOfTwoCommits(shop);
+				const since = world.now();
+				shop.save(shop.of(CAT)).unwrap();
+				must(world.now() - since < 21, `the save takes ${world.now() - since} s`);
+				same((shop.record(keyOf(CAT))!.Data as Pets).coins, 6, "Cat's stored coins");
+			},
+			{ profile: "near" },
+		);
+	});
 
 	it("rule T1.4: a closing server's unanswered save of the edits after a stuck trade does not duplicate them", () => {
 		playPets(
