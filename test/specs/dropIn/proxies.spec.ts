@@ -51,6 +51,16 @@ export = () => {
 					expectText(lobby.errors.join(), "is a proxy");
 				}));
 
+			it("erases nothing in a crash after the game has removed one field through it", () =>
+				play((lobby, profile) => {
+					const boosted = profile as StoreProfile<Data & { boost?: number }>;
+					boosted.Data.boost = 2;
+					lobby.save(profile);
+					profile.Data = wrap(profile.Data);
+					boosted.Data.boost = undefined;
+					same(afterCrash(lobby), "500 coins, 1 pets", "the data");
+				}));
+
 			it("loses no change if the game puts the plain table back at the leave", () =>
 				play((lobby, profile) => {
 					const data = profile.Data;

@@ -1,4 +1,5 @@
 import { simulate } from "../../../kit/cloud/simulate";
+import { ScannedSession } from "../../../src/dropIn/scannedSession";
 import { StoreProfile } from "../../../src/dropIn/storeTypes";
 import { must, same } from "../assertions";
 import { Lobby } from "./lobby";
@@ -113,6 +114,33 @@ export = () => {
 					must(petsAfterStay(lobby, yieldsFirst) >= 2, "a gift is destroyed");
 				}));
 		}
+
+		for (const [name, handler] of pairs({ after: paysFirst, before: yieldsFirst })) {
+			it(`${name} paying pays 40 waiting gifts once each, although its player leaves at once`, () =>
+				play((lobby, send) => {
+					for (const _ of $range(1, 40)) send();
+					leave(lobby, visit(lobby, handler));
+					same(petsAfterStay(lobby, handler), 40, "the pets");
+				}));
+		}
+
+		it("causes at most 20 scans for 200 waiting gifts [long]", () =>
+			play((lobby, send) => {
+				for (const _ of $range(1, 200)) send();
+				const sessions = ScannedSession as unknown as { peek: (session: object) => unknown };
+				const { peek } = sessions;
+				let scans = 0;
+				sessions.peek = (session) => {
+					scans += 1;
+					return peek(session);
+				};
+				const [isOk, profile] = pcall(() => visit(lobby, yieldsFirst));
+				sessions.peek = peek;
+				must(isOk, tostring(profile));
+				must(scans > 0 && scans <= 20, `${scans} scans`);
+				lobby.server.world.wait(5);
+				same(profile.Data.pets.size(), 200, "the pets");
+			}));
 
 		it("after confirming does not delay the release", () =>
 			play((lobby, send) => {

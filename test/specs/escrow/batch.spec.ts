@@ -1,6 +1,8 @@
+import { collectGarbage } from "../../../kit/cloud/garbage";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { Profile, Stock } from "../../../src";
+import { Shards } from "../../../src/escrow/shards";
 import { must, same, thrownBy } from "../assertions";
 import { Game, SETTLE_SECONDS } from "../game";
 import { Build } from "../releases/builds";
@@ -122,5 +124,27 @@ export = () => {
 				same(eggs.batch("used"), used, "the used batch");
 			}
 			must(eggs.batch("old") !== old, "the old batch is kept");
+		}));
+
+	it("batches that are counted only once do not stay in memory [long]", () =>
+		simulate({}, (world) => {
+			const shop = new EggShop(world);
+			const alive = new WeakSet<object>();
+			const shards = Shards as unknown as { left: (own: object) => unknown };
+			const { left } = shards;
+			shards.left = (own) => {
+				alive.add(own);
+				return left(own);
+			};
+			const [isOk, problem] = pcall(() => {
+				for (const id of $range(1, 20)) {
+					shop.left(id);
+					world.wait(300);
+				}
+			});
+			shards.left = left;
+			must(isOk, tostring(problem));
+			collectGarbage(3);
+			must(alive.size() > 0 && alive.size() <= 4, `${alive.size()} batches are in memory`);
 		}));
 };
