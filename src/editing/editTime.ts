@@ -15,7 +15,7 @@ const FRAME_SECONDS = 1 / 60;
 
 const CURE =
 	`An edit copies all data; if this one runs often, use profile:increment or profile:set, ` +
-	`or give it a path, such as profile:edit(change, { "pets" })`;
+	`or give it a path, such as profile:edit(change, { "pets" }), or Baton.editing(change, { "members" }) for a message`;
 const NESTED_CURE =
 	"Each nested increment, set, edit or update walks the whole draft. " +
 	"In a loop, write to the draft, add up the amounts, and call each helper once afterwards";

@@ -36,7 +36,7 @@ function withProfile(statements: string): string {
 		declare const profile: Profile<Data>;
 		declare const driver: DataDriver<Data>;
 		declare const player: Player;
-		export declare const { fromProfileStore, fromLapis, fromDataStore2 }: typeof import("./index");
+		export declare const { fromProfileStore, fromLapis, fromDataStore2, transaction }: typeof import("./index");
 		${statements}
 		export {};
 	`;
@@ -100,6 +100,10 @@ const WRONG = [
 	'profile.set("coins", "many");',
 	'profile.set("coinz", 1);',
 	'driver.lockless("key").unwrap().set("coins", "many");',
+	'driver.message<number>("m", (data) => data).send(7);',
+	'driver.lockless("key").unwrap().queue(driver.message<number>("m", (data) => data));',
+	'driver.lockless("key").unwrap().queue(driver.message<{ a: Array<number> }>("m", (data) => data), profile.data);',
+	'transaction([profile], (ctx) => ctx.send(driver.message<number>("m", (data) => data), 7));',
 ];
 
 test("the data of a profile is deep readonly: no assignment to it compiles; nor do options of the wrong type", () => {
