@@ -18,9 +18,12 @@ export function isUser(value: unknown): value is UserLike {
 	return typeIs(Id, "number") && typeIs(DomainType, "EnumItem");
 }
 
-/** Converts an experience's `User` to its id, and leaves other values alone. An OAuth app's ids name other users. */
+/**
+ * Converts an experience's `User` to its id, and leaves other values alone. An OAuth app's ids name other users, and
+ * in an unpublished place every player's `User` can have the id 0.
+ */
 export function idOrKey(who: number | string | UserLike): number | string | UserLike {
-	return isUser(who) && (who.DomainType as EnumItem).Value === EXPERIENCE ? who.Id : who;
+	return isUser(who) && (who.DomainType as EnumItem).Value === EXPERIENCE && who.Id !== 0 ? who.Id : who;
 }
 
 /** Returns true for a `Player`, or a test's table that stands for one. */

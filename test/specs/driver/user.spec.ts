@@ -1,5 +1,5 @@
 import { transaction, UserLike } from "../../../src";
-import { expectText, failureOf, thrownBy } from "../assertions";
+import { expectText, failureOf, same } from "../assertions";
 import { KEY, play, playWith, USER } from "../game";
 
 /** Returns a `User` as Roblox makes it. `@rbxts/types` lacks the current names of its domain types. */
@@ -36,9 +36,32 @@ export = () => {
 		play((lobby) => {
 			for (const user of [userIn("OAuth"), userIn("Group"), userIn("Global")]) {
 				expectText(failureOf(lobby.run(() => lobby.driver.load(user))).message, "use player.UserId");
-				thrownBy(() => lobby.driver.erase(user), "takes a user id");
+				expectText(failureOf(lobby.run(() => lobby.driver.erase(user))).message, "use player.UserId");
 			}
 			expect(lobby.writes({ key: KEY })).to.equal(0);
+		});
+	});
+
+	it("a User whose Id is 0 gets invalid_key from every call, so that two players share no record", () => {
+		const user = { ...userIn("Experience"), Id: 0 };
+		play((lobby, world) => {
+			const { driver } = lobby;
+			const gift = driver.message("gift", ({ coins }, more: number) => ({ coins: coins + more }));
+			const { profile } = lobby.join();
+			const results = lobby.run(() => [
+				driver.load(user),
+				driver.peek(user),
+				driver.listVersions(user),
+				driver.restoreAt(user, world.cloudTime() - 1),
+				driver.erase(user),
+				gift.send(user, 1),
+			]);
+			const aborted = failureOf(lobby.run(() => transaction([profile], (ctx) => ctx.send(gift, user, 1))));
+			for (const cause of [...results.map(failureOf), aborted.cause!]) {
+				same(cause.type, "invalid_key", "the error");
+				expectText(cause.message, "User 0", "use player.UserId");
+			}
+			same(lobby.writes({ key: "Player_0" }), 0, "the writes");
 		});
 	});
 };
