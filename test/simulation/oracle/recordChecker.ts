@@ -75,11 +75,6 @@ export class RecordChecker {
 	private fence?: Fence;
 	/** The id of the last `Pending` that the replay of a redo record has written. */
 	private replayId?: string;
-	/** The token of the last lock that a replay has fenced. */
-	private fencedToken?: string;
-	private writer?: string;
-	/** By token: the server that has replaced its `ReleasedToken`. */
-	private readonly restampers = new Map<string, string | undefined>();
 	/** The other server's lock that the last write has taken away: what that server had not saved comes with it. */
 	public taken?: StoredLock;
 
@@ -104,18 +99,6 @@ export class RecordChecker {
 		return lock?.Token === token && lock.Turn === this.locks.get(token)?.turn;
 	}
 
-	/** Whether that session has had the last lock, and its own server has replaced its stamp, or else written last. */
-	public isLast(token: string): boolean {
-		const lock = this.locks.get(token);
-		return (
-			lock !== undefined &&
-			lock.turn === this.record?.Meta.Turn &&
-			// A redo record's prepare takes the lock without changing its turn, and its old holder may write afterwards.
-			token !== this.fencedToken &&
-			this.oracle.serverOf(lock.jobId)?.name === (this.restampers.get(token) ?? this.writer)
-		);
-	}
-
 	/** Whether a reader could have found so much at some time since `since`. */
 	public wasSeen(deposits: number, operations: number, since: number): boolean {
 		for (let index = this.seen.size() - 1; index >= 0; index--) {
@@ -138,16 +121,13 @@ export class RecordChecker {
 		if (version.deleted) return this.broken("the record was removed");
 		const after = version.packed.value as StoredRecord;
 		this.record = after;
-		this.writer = version.writer;
-		const stamp = before?.Meta.ReleasedToken;
-		if (stamp !== undefined && stamp !== after.Meta.ReleasedToken) this.restampers.set(stamp, version.writer);
 		const holder = before?.Lock;
 		const isTaken = holder !== undefined && (holder.Token !== after.Lock?.Token || after.Lock.Seq === FENCED_SEQ);
 		// The old holder may write a message or clear its fenced lock. Neither undoes the prepare of a replay.
 		const staysFenced = holder?.Seq === FENCED_SEQ && sameData(holder, after.Lock);
 		const staysPrepared =
 			after.Pending !== undefined && after.Pending.Id === this.replayId && sameData(after.Data, before?.Data);
-		if (after.Lock?.Seq === FENCED_SEQ) [this.replayId, this.fencedToken] = [after.Pending?.Id, after.Lock.Token];
+		if (after.Lock?.Seq === FENCED_SEQ) this.replayId = after.Pending?.Id;
 		if (!(staysFenced || staysPrepared) || this.taken === undefined)
 			this.taken = isTaken && this.oracle.serverOf(holder.JobId)?.name !== version.writer ? holder : undefined;
 		this.note(after, version);

@@ -49,7 +49,7 @@ export = () => {
 			}));
 
 		it("gives up a minute after lockWaitSeconds if the budget stays empty", () =>
-			playWith({ profile: "near" }, (lobby) => {
+			playWith({ profile: "near", driver: { lockWaitSeconds: 15 } }, (lobby) => {
 				lobby.server.dataStores.SetRateLimitForRequestType("StandardRead", 0, 0);
 				fillQueue(lobby);
 				const { cause, seconds } = lobby.arrive();

@@ -238,7 +238,7 @@ export = () => {
 			}
 		});
 
-		it("returns a retryable roblox error after 15 s, kicks the player and leaves no lock (rule 2.1)", () => {
+		it("returns a retryable roblox error after 120 s, kicks the player and leaves no lock (rule 2.1)", () => {
 			for (const effect of ["failBefore", "loseAnswer", "landLate"] as const) {
 				play((lobby, world) => {
 					world.store(STORE).set(KEY, recordOf(3));
@@ -248,7 +248,7 @@ export = () => {
 					expect(cause.type).to.equal("roblox");
 					expect(cause.retryable).to.equal(true);
 					expectText(cause.message, KEY, STORE);
-					near(world.now() - since, 15, 0.4);
+					near(world.now() - since, 120, 0.4);
 					world.wait(3);
 					expect(lobby.server.kicks.size()).to.equal(1);
 					outage.remove();
@@ -260,8 +260,8 @@ export = () => {
 			}
 		});
 
-		it("returns a roblox error within 21 s if every request hangs", () => {
-			play((lobby, world) => {
+		it("returns a roblox error within 6 s of lockWaitSeconds if every request hangs", () => {
+			playWith({ driver: { lockWaitSeconds: 15 } }, (lobby, world) => {
 				lobby.fault({ key: KEY, effect: "hang" });
 				const since = world.now();
 				expect(failureOf(lobby.wait(lobby.server.join(7))).type).to.equal("roblox");

@@ -242,13 +242,6 @@ export = () => {
 				commit(desk);
 				expect(desk.said()).to.equal("");
 			});
-			for (const Seq of [2, FENCED_SEQ]) {
-				simulate({ seed: 1 }, (world) => {
-					const desk = new Desk(world);
-					prepare(Seq)(desk);
-					expect(desk.oracle.checkers[0].isLast("a")).to.equal(Seq !== FENCED_SEQ);
-				});
-			}
 		});
 
 		it("a stored edit that later disappears", () => {

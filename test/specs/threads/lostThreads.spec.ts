@@ -101,4 +101,23 @@ export = () => {
 			same(heard, 5, "the coins that the first listener has heard");
 		});
 	});
+
+	it("rule E29: a script timeout in onReady does not strand the threads in waitForProfile", () => {
+		play((lobby, world) => {
+			const tasks = lobby.server.platform.task as Writable<typeof lobby.server.task>;
+			const { spawn: realSpawn } = tasks;
+			let isExhausted = false;
+			lobby.driver.onReady.connect(() => (isExhausted = true));
+			// A timeout also ends the thread that has resumed the looping one.
+			tasks.spawn = (target, ...args) => {
+				const thread = realSpawn(target, ...args);
+				if (!isExhausted) return thread;
+				isExhausted = false;
+				return error("Script timeout");
+			};
+			world.expectThreadErrors.push("Script timeout");
+			same(lobby.arrive(1, 5).profile?.active, true, "whether the waiting thread has an open profile");
+			same(world.threadErrors.size(), 1, "the timeouts");
+		});
+	});
 };

@@ -148,8 +148,10 @@ export = () => {
 		it("a load of a throttled key of any size waits one extra minute before it fails", () => {
 			withServers((host, _, world) => {
 				const message = "DataStoreService: KeyThrottled: The request rate is too high.";
-				host.fault({ key: KEY, effect: "failBefore", message, until: world.now() + 130 });
-				expectText(host.arrive(7, 80).cause?.message, "KeyThrottled");
+				host.fault({ key: KEY, effect: "failBefore", message, until: world.now() + 235 });
+				const { cause, seconds } = host.arrive(7, 185);
+				expectText(cause?.message, "KeyThrottled");
+				must(seconds > 175, `the load has failed after ${seconds} s`);
 				expect(host.arrive().profile?.data.coins).to.equal(100);
 			});
 		});

@@ -203,7 +203,7 @@ export = () => {
 				"the peeked text",
 			);
 			const outage = world.faults.add({ service: "DataStore", store: PARTS_NAME, effect: "failBefore" });
-			const { player, profile } = host.arrive(ANN);
+			const { player, profile } = host.arrive(ANN, 200);
 			same(profile, undefined, "the profile");
 			host.server.leave(player);
 			outage.remove();

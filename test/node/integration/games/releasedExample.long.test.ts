@@ -9,7 +9,20 @@ import { runKit } from "../../support/runKit.ts";
 import { packedPackages } from "../builds.ts";
 
 /** The steps of Upgrading that apply to the example. `says` quotes the page, and `from` becomes `to` in `file`. */
-const STEPS: ReadonlyArray<{ says: string; file: string; from: string; to: string }> = [];
+const STEPS: ReadonlyArray<{ says: string; file: string; from: string; to: string }> = [
+	{
+		says: "Replace `releaseForTeleport(player)` with `profile.save()`",
+		file: "src/server/teleport.ts",
+		from: "playerData.releaseForTeleport(player)",
+		to: "profile.save()",
+	},
+	{
+		says: "Delete each `reacquire`",
+		file: "src/server/teleport.ts",
+		from: "if (failure !== undefined && player.Parent !== undefined) profile.reacquire();",
+		to: "",
+	},
+];
 
 test("the last release's example compiles and passes its specs after the steps of Upgrading", async (t) => {
 	if (!(await hasLastRelease())) return t.skip(RELEASE_MISSING);
