@@ -101,13 +101,14 @@ export function runTask(run: string, role: Role): Outcome {
 	outcome.refusal = refusalOf(run, others);
 	if (outcome.refusal !== undefined) return outcome;
 	const stored = new CheckStore();
+	let stage: Stage | undefined;
 	if (role !== "clean") {
 		const link = new Link(`${run}/${role}`, `${run}/${role === "a" ? "b" : "a"}`);
 		attempt("The start", () => {
 			// `b` stores nothing before it has met `a`.
 			if (role === "a") outcome.leftOvers = removeAll(stored, hasOwn);
 			link.meet(0, MEET_SECONDS);
-			const stage = new Stage(link, found, stored);
+			stage = new Stage(link, found, stored);
 			playScenes(role, stage, deadline, outcome.problems);
 			stage.cloud.isCut = true;
 			outcome.warnings = stage.warnings;
@@ -121,7 +122,10 @@ export function runTask(run: string, role: Role): Outcome {
 	}
 	attempt("The cleaning", () => {
 		// A task that times out returns no findings at all.
-		within(deadline + CLEAN_SECONDS - os.clock(), "it", () => (outcome.removed = removeAll(stored)));
+		within(deadline + CLEAN_SECONDS - os.clock(), "it", () => {
+			while (stage?.fullKey?.isWriting() === true) task.wait(1);
+			outcome.removed = removeAll(stored);
+		});
 		retried(() => MemoryStoreService.GetHashMap(STORE_NAME).RemoveAsync(SEAT.key));
 	});
 	return outcome;

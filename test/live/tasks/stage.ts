@@ -1,6 +1,7 @@
 import { ServerStorage } from "@rbxts/services";
 import type * as Baton from "../../../src";
 import { CheckStore } from "../checkStore";
+import { FullKey } from "../fullKey";
 import { Findings } from "./findings";
 import { Link } from "./link";
 import { OwnCloud, OwnStore } from "./ownCloud";
@@ -48,6 +49,8 @@ export class Stage {
 	public readonly warnings = new Array<string>();
 	/** The seconds of two messages and two writes, once they are measured. No hop is quicker. */
 	public hopFloor?: number;
+	/** The key that is over its throughput, once that is measured. */
+	public fullKey?: FullKey;
 	private readonly closers = new Array<() => void>();
 
 	public constructor(

@@ -1,6 +1,8 @@
 import { Platform, Store } from "../../../src/platform/platform";
 import { runAll } from "../../../src/util/threads/parallel";
 import { CheckStore, STORE_NAME } from "../checkStore";
+import { fillKey, FULL_KEY, FullKey, REJECTED } from "../fullKey";
+import { noise } from "../noise";
 import { Section } from "../report";
 import { Outcome, planTrials, Trial } from "./trial";
 
@@ -10,13 +12,6 @@ const LIFE_SECONDS = 30;
 const WRITERS = 6;
 const TURNS = 3;
 
-/** Text that does not compress. */
-function noise(bytes: number): string {
-	const text = buffer.create(bytes);
-	for (const at of $range(0, bytes - 1)) buffer.writeu8(text, at, math.random(97, 122));
-	return buffer.tostring(text);
-}
-
 /** Measures what Baton's time limits and its rates on one key depend on. */
 export class Measurements {
 	public readonly section: Section = new Section(["Measurement", "Needed"], { good: "enough", bad: "NOT enough" });
@@ -24,6 +19,10 @@ export class Measurements {
 	private readonly prefix: string;
 	private readonly runTrials: (isStopped: () => boolean) => void;
 	private readonly runLast: (isStopped: () => boolean) => void;
+	/** It is removed minutes after the others, since Roblox may throttle its removal too. */
+	private readonly fullKey: string;
+	/** True from the first write of the full key until its last one has returned. */
+	private isFilling: FullKey["isWriting"] = () => false;
 
 	public constructor(
 		private readonly platform: Platform,
@@ -31,19 +30,24 @@ export class Measurements {
 	) {
 		this.store = stored.store as unknown as Store;
 		this.prefix = `${stored.run}measure`;
-		this.runTrials = planTrials(platform, this.section, [...this.times(), ...this.contention()]);
+		this.fullKey = `${stored.run}full`;
+		this.runTrials = planTrials(platform, this.section, [...this.times(), ...this.contention(), this.throughput()]);
 		const pages: Trial = { what: "A list of keys that are removed", expected: "ends", run: () => this.pages() };
 		this.runLast = planTrials(platform, this.section, [pages]);
 	}
 
-	/** Yields until all but the last is measured, and the keys are removed. */
+	/** Yields until all but the last is measured, and all keys but the full one are removed. */
 	public measure(isStopped: () => boolean): void {
 		this.runTrials(isStopped);
 		this.stored.clean(this.prefix);
 	}
 
-	/** Measures what needs all keys of the check to be removed. Yields. */
+	/** Removes the full key, and measures what needs all keys of the check to be removed. Yields. */
 	public finish(isStopped: () => boolean): void {
+		while (this.isFilling() && !isStopped()) this.platform.task.wait(1);
+		// A write that is still queued can bring its key back.
+		if (this.isFilling()) this.stored.left += 1;
+		this.stored.clean(this.fullKey);
 		this.runLast(isStopped);
 	}
 
@@ -124,6 +128,23 @@ export class Measurements {
 			return { measured, isGood: answered > 0 && lost === 0 };
 		};
 		return { what: `${service}: ${WRITERS} threads update one key ${TURNS} times each`, expected: "0 lost", run };
+	}
+
+	/** This trial comes last, since its uploads would slow the calls that the others time. */
+	private throughput(): Trial {
+		const run = (): string | Outcome => {
+			// A trial that exceeds its time limit keeps running.
+			this.isFilling = () => true;
+			try {
+				const { answer, isWriting } = fillKey(this.platform, this.store, this.stored.note(this.fullKey));
+				this.isFilling = isWriting;
+				return answer ?? { measured: "is accepted", isGood: true };
+			} catch (cause) {
+				this.isFilling = () => false;
+				throw cause;
+			}
+		};
+		return { what: FULL_KEY, expected: REJECTED, run };
 	}
 
 	/** The cases' lists join their pages. This tells how Roblox pages over what was removed. */

@@ -9,13 +9,15 @@ import { fullMemory, memory, memoryValues } from "./memory";
 import { fullQueue } from "./queue";
 import { ownRace, race } from "./race";
 import { stuckTrade } from "./stuckTrade";
+import { fullKey } from "./throughput";
 
 export { noteServer } from "./lives";
 
-/** Both scenes mostly wait, so they run at the same time. */
+/** These scenes mostly wait, so they run at the same time. A queued write of `fullKey` waits during the later ones. */
 const crashes: Scene = {
 	...crash,
-	a: (stage) => stage.together(2, (index) => (index === 1 ? crash : stuckTrade).a(stage)),
+	requests: crash.requests + fullKey.requests,
+	a: (stage) => stage.together(3, (index) => [crash, stuckTrade, fullKey][index - 1].a(stage)),
 	b: (stage) => stage.together(2, (index) => (index === 1 ? crash : stuckTrade).b!(stage)),
 };
 

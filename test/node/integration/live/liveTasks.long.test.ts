@@ -144,6 +144,7 @@ const GOOD = [
 	/\| In a full MemoryStore, a heartbeat +\| succeeds /,
 	/\| Listing a store that was never written +\| ends at page 1 /,
 	/\| Baton: a join behind a full queue of reads +\| 3\d\.\d\d s /,
+	/\| A write to a key that is over its 4 MB a minute +\| is rejected +\| is rejected +\| the same/,
 	/ 0 could not be told/,
 ];
 
@@ -247,6 +248,20 @@ test("test:live finishes in time at the slowest latencies", () =>
 	withExperience({ profile: "live" }, async ({ check, double }) => {
 		assert.doesNotMatch((await check()).text, /NOT RUN|not played|has not ended/);
 		assert.equal(tasksOf(double), 2);
+	}));
+
+test("test:live reports a cloud that queues a key's writes, and still finishes in time and removes that key", () =>
+	withExperience({ profile: "live", switches: { keyThroughput: "wait" } }, async ({ check, double, evaluate }) => {
+		const report = await check();
+		assertFails(
+			report,
+			[/^A write to a key that is over .*: is queued \(DIFFERS; the emulator: is rejected/],
+			false,
+		);
+		assert.doesNotMatch(report.text, /NOT RUN|not played|has not ended/);
+		assert.equal(tasksOf(double), 2);
+		await evaluate(`world:run(function() world:wait(70) end)`);
+		assert.deepEqual(await evaluate(STORED), { stores: ["BatonLiveCheck"], keys: [] });
 	}));
 
 /** Clouds that are not as the emulator assumes, and the failures that tell. */
