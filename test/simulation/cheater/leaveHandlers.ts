@@ -28,7 +28,13 @@ export class LeaveHandlers implements Extras {
 
 	public readonly onSeat = (host: GiftServer, user: number, seat: Seat): (() => void) => {
 		const { diary } = this;
-		const house: House = { name: `house${diary.houses.size() + 1}`, server: host.server, user };
+		const { server } = host;
+		const house: House = {
+			name: `house${diary.houses.size() + 1}`,
+			server,
+			user,
+			hold: diary.holdOf(server, user),
+		};
 		diary.houses.push(house);
 		if (seat.data().chest !== undefined) diary.noteGems([user]);
 		seat.edit((data) => {
