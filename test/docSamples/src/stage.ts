@@ -37,7 +37,7 @@ export class Stage {
 	private readonly listItem: Message<Listing>;
 	private users = 0;
 
-	/** `module` is one of those that `test/node/integration/docs/impatient.full.test.ts` makes. */
+	/** `module` is one of those that `test/node/integration/docs/impatient.long.test.ts` makes. */
 	public constructor(language: Language, module: string) {
 		const { server } = this;
 		// Ann leaves while Roblox still asks for her purchase.

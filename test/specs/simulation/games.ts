@@ -2,7 +2,8 @@ import { runSeed } from "../../simulation/runSeed";
 
 /** How many spec files share the seeds, so that workers can share them. */
 const FILES = 8;
-const SEEDS = 80;
+/** The number of fixed seeds that play all games. */
+export const SEEDS = 80;
 /** From this seed on games are rich (`test/simulation/runSeed.ts`): every second file plays those. */
 const RICH = 1_000_000;
 /** How many seeds of each file `npm test` plays. */
