@@ -13,13 +13,21 @@ import {
 	hasBug,
 	PLANTED,
 } from "../planted/measure.ts";
+import {
+	checkCorrectUpdates,
+	findMistakes,
+	GAMES_PER_CORRECT_UPDATE,
+	GAMES_PER_MISTAKE,
+	hasUpdate,
+} from "../planted/measureUpdates.ts";
 import { makeModel } from "../release/model.ts";
 
 const USAGE = `npm run test:planted                  plants bugs in test/economy, test/farm and test/mine, one at a time, and searches
-                                      ${GAMES_PER_BUG} chaos games for each; then plays ${CORRECT_GAMES} games without a bug
-npm run test:planted -- --game farm   plays only that game
+                                      ${GAMES_PER_BUG} chaos games for each; then plays ${CORRECT_GAMES} games without a bug; then rehearses
+                                      mistaken updates for ${GAMES_PER_MISTAKE} games each, and correct ones for ${GAMES_PER_CORRECT_UPDATE}
+npm run test:planted -- --game farm   plays only that game, or with "updates" only the updates
 npm run test:planted -- --first <n>   sets the first seed, which is otherwise random
-npm run test:planted -- <text>        plays only the bugs whose name contains the text
+npm run test:planted -- <text>        plays only the bugs and updates whose name contains the text
 npm run test:planted -- --no-bounds   plays only the farm's bugs, with one rule against debt in place of its own`;
 
 const REQUIRED_SHARE = 5 / 6;
@@ -36,7 +44,9 @@ try {
 	if (!/^[1-9]\d*$/.test(first)) throw new StepFailure(`--first takes a whole number of 1 or more, not "${first}".`);
 	const filter = positionals.join(" ");
 	const games = Object.keys(PLANTED).filter((game) => game === (only ?? game) && hasBug(game, filter));
-	if (games.length === 0) throw new StepFailure("No planted bug has that game and name. See tools/planted.");
+	const playsUpdates = (only ?? "updates") === "updates" && hasUpdate(filter);
+	if (games.length === 0 && !playsUpdates)
+		throw new StepFailure("No planted bug has that game and name. See tools/planted.");
 	await step("compile the package", compilePackage);
 	mkdirSync(FOLDER, { recursive: true });
 	const model = await makeModel(FOLDER);
@@ -49,6 +59,12 @@ try {
 		if (lacksBounds || filter !== "") continue;
 		await checkCorrectGame(measurement);
 		if (share < REQUIRED_SHARE) missed.push(game);
+	}
+	if (playsUpdates) {
+		print("\nUpdates:\n");
+		const measurement = { model, firstSeed: Number(first), print };
+		if ((await findMistakes(filter, measurement)) < REQUIRED_SHARE && filter === "") missed.push("updates");
+		await checkCorrectUpdates(filter, measurement);
 	}
 	if (missed.length > 0)
 		throw new StepFailure(`Chaos found fewer than five in six of the bugs of the ${missed.join(" and the ")}.`);

@@ -21,9 +21,13 @@ const TUTORIALS: ReadonlyArray<Tutorial> = [
 	{ title: "Baton.ProfileService", game: "profileService" },
 ];
 
-/** Writes a tutorial's Rojo project, with one of the modules in `test/tutorials` as its "chaos". */
-function projectOf({ title, game, original }: Tutorial, chaos: string, folder: string, model: string): string {
-	const project = writeGame(join(folder, title), {
+/** The game that ProfileStore's tutorial becomes when it moves on to a driver. */
+const ON_DRIVER: Tutorial = { title: "Baton.DataDriver", game: "driver" };
+
+/** Writes a tutorial's Rojo project into `folder`, with one of the modules in `test/tutorials` as its "chaos". */
+export function writeTutorial(title: string, chaos: string, folder: string, model: string): string {
+	const { game, original } = [...TUTORIALS, ON_DRIVER].find((each) => each.title === title)!;
+	const project = writeGame(folder, {
 		"default.project.json": { $className: "DataModel", ServerScriptService: { $path: "src" } },
 	});
 	const files = { Game: game, "Shop.luau": "Shop.luau", "promised.luau": "promised.luau", "chaos.luau": chaos };
@@ -55,7 +59,7 @@ export async function checkTutorials({ games, compares = false, onResult }: Tuto
 		for (const tutorial of TUTORIALS) {
 			const { code, output } = await runBuiltKit(
 				"chaos",
-				projectOf(tutorial, "promised.luau", folder, model),
+				writeTutorial(tutorial.title, "promised.luau", join(folder, tutorial.title), model),
 				...flags,
 			);
 			if (code !== 0) {
@@ -65,7 +69,7 @@ export async function checkTutorials({ games, compares = false, onResult }: Tuto
 			onResult(`${tutorial.title}: ${output.split("\n")[0]}`);
 		}
 		if (!compares) return;
-		for (const tutorial of TUTORIALS) projectOf(tutorial, "gifts.luau", folder, model);
+		for (const { title } of TUTORIALS) writeTutorial(title, "gifts.luau", join(folder, title), model);
 		for (const { title } of TUTORIALS.filter(({ original }) => original !== undefined)) {
 			const { output } = await runBuiltKitIn(folder, ["chaos", title, "--compare", `Baton.${title}`, ...flags]);
 			onResult(`\n${output.trim()}`);

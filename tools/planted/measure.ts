@@ -35,11 +35,18 @@ export interface Measurement {
 	readonly print: (text: string) => void;
 }
 
+export const folderNameOf = (name: string): string => name.replaceAll(/\W+/g, "-");
+
+/** Returns the Rojo project of a game whose scripts are in `src`, beside the model `Baton.rbxm`. */
+export function projectOn(model: string): Record<string, object> {
+	const service = { $path: "src", Baton: { $path: model } };
+	return { "default.project.json": { $className: "DataModel", ServerScriptService: service } };
+}
+
 function search(name: string, edits: ReadonlyArray<Edit>, games: number, measurement: Measurement) {
 	const { game, model, firstSeed, lacksBounds } = measurement;
-	const service = { $path: "src", Baton: { $path: model } };
-	const folder = writeGame(join(FOLDER, game, name.replaceAll(/\W+/g, "-")), {
-		"default.project.json": { $className: "DataModel", ServerScriptService: service },
+	const folder = writeGame(join(FOLDER, game, folderNameOf(name)), {
+		...projectOn(model),
 		...plant([...edits, ...(lacksBounds ? WITHOUT_BOUNDS : [])], game),
 	});
 	return runBuiltKit("chaos", folder, "--first", String(firstSeed), "--games", String(games), "--whole");
