@@ -32,10 +32,11 @@ export = () => {
 		});
 	}
 
-	it("send still refuses a user id in a string after a peek has warned of one", () =>
+	it("send still refuses a user id in a string after a peek, and after lockless has got a number", () =>
 		play((lobby) => {
 			const tip = lobby.driver.message<number>("tip", (data, coins) => ({ coins: data.coins + coins }));
 			lobby.run(() => lobby.driver.peek(ID)).unwrap();
+			lobby.run(() => lobby.driver.lockless(55 as never)).unwrap();
 			same(failureOf(lobby.run(() => tip.send(ID, 1))).type, "invalid_key", "the error");
 			same(lobby.record(ID), undefined, "the record");
 		}));

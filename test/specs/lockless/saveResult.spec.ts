@@ -1,4 +1,4 @@
-import { editing, LocklessProfile, Message, Result } from "../../../src";
+import { editing, LocklessProfile, Message, Result, transaction } from "../../../src";
 import { simulate } from "../../../kit/cloud/simulate";
 import { World } from "../../../kit/cloud/world";
 import { expectText, must, same } from "../assertions";
@@ -101,6 +101,21 @@ export = () => {
 					same(textOf(result), "invalid_data", "the result");
 				}));
 
+			it("fails for a message that its thread has queued inside a transaction's function", () =>
+				inClub((club) => {
+					const { guild, players } = club;
+					const { profile } = players.join();
+					const result = players.run(() => {
+						guild.increment("bank", 1);
+						transaction([profile], (ctx) => {
+							ctx.set(profile, { coins: 1 });
+							club.refused();
+						}).unwrap();
+						return guild[ending]();
+					});
+					same(textOf(result), "invalid_data", "the result");
+				}));
+
 			it("fails for any dropped message if its thread has queued nothing", () =>
 				inClub((club) => {
 					club.guilds.run(() => club.refused());
@@ -159,6 +174,19 @@ export = () => {
 				same(first + second + club.bank(), 0, `all coins, if the second save begins after ${seconds} s`);
 			});
 	});
+
+	it("a close that waits for the log does not overwrite a later transaction on the reopened key", () =>
+		inClub((club, world) => {
+			const { guild, guilds, players } = club;
+			const { profile } = players.join();
+			world.wait(SETTLE_SECONDS);
+			const closing = players.start(() => profile.increment("coins", 1) && guild.set("best", 1) && guild.close());
+			const reopened = guilds.run(() => guilds.driver.lockless(GUILD).unwrap());
+			guilds.run(() => transaction([reopened], (ctx) => ctx.edit(reopened, (data) => (data.best = 2)))).unwrap();
+			world.wait(10);
+			const { best } = guilds.run(() => reopened.fetch().unwrap());
+			same(`${textOf(closing.answer)} ${best} ${guild.active}`, "saved 2 false", "the outcome");
+		}));
 
 	it("a save returns if the key is closed while it waits for a slow log", () =>
 		inClub((club, world) => {
