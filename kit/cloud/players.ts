@@ -62,6 +62,8 @@ export class EmulatedPlayers {
 	public readonly kicks = new Array<KickNote>();
 	/** Creates the `Player` that scripts see, such as an instance in the server's `game`, before PlayerAdded fires. */
 	public dress?: (player: EmulatedPlayer) => Player;
+	/** Called when a player leaves, before PlayerRemoving fires. */
+	public onLeaving?: (face: Player) => void;
 	/** Called after a player has been removed. */
 	public onGone?: (face: Player) => void;
 	private present = new Array<EmulatedPlayer>();
@@ -109,6 +111,7 @@ export class EmulatedPlayers {
 		if (player === undefined || this.leaving.has(player)) return;
 		this.leaving.add(player);
 		this.note(`leave ${player.UserId}`);
+		this.onLeaving?.(who);
 		this.PlayerRemoving.fire(who, reason);
 		this.beforeChange();
 		this.present = this.present.filter((other) => other !== player);

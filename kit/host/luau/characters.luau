@@ -5,6 +5,8 @@ local instances = import("instances")
 local types = import("datatypes")
 
 local SPAWN_SECONDS = 0.2
+-- How long the character of a player who has left stays, as recorded in Studio.
+local LINGER_SECONDS = 1
 -- Studs from the ground to the middle of a character.
 local ROOT_HEIGHT = 3
 
@@ -27,11 +29,19 @@ return function(model, server)
 	local game, task = model.game, server.platform.task
 	local players = game:GetService("Players")
 
-	local function remove(player)
+	-- Takes the character from its player, and returns it.
+	local function detach(player: any): any
 		local character = player.Character
 		if character then
 			model.fire(player, "CharacterRemoving", character)
 			player.Character = nil
+		end
+		return character
+	end
+
+	local function remove(player)
+		local character = detach(player)
+		if character then
 			character:Destroy()
 		end
 	end
@@ -103,6 +113,14 @@ return function(model, server)
 			end
 		end)
 		return instance
+	end
+	function emulated.onLeaving(instance: any)
+		local character = detach(instance)
+		if character then
+			model.world.detached(function()
+				task.delay(LINGER_SECONDS, character.Destroy, character)
+			end)
+		end
 	end
 	function emulated.onGone(instance)
 		remove(instance)

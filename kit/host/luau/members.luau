@@ -19,7 +19,7 @@ export type Member = {
 -- property), or any other value (a default that the list lacks).
 local FILES = {
 	instance = { "Instance" },
-	runtime = { "BaseScript", "DataModel", "DataStoreOptions", "RunService", "Workspace" },
+	runtime = { "BaseScript", "DataModel", "DataStoreIncrementOptions", "DataStoreOptions", "DataStoreSetOptions", "RunService", "Workspace" },
 	remotes = { "BindableEvent", "BindableFunction", "RemoteEvent", "RemoteFunction", "UnreliableRemoteEvent" },
 	players = { "Humanoid", "Player", "Players", "Team", "Teams" },
 	playerInfo = { "Chat", "FriendPages", "GroupService", "LocalizationService", "PolicyService", "TextFilterResult", "TextService" },

@@ -91,6 +91,9 @@ Players.GetHumanoidDescriptionFromUserId, Players.GetHumanoidDescriptionFromUser
 
 local Player = { LocaleId = "en-us", Neutral = true, CanLoadCharacterAppearance = true, Team = {}, User = {} }
 
+-- No device shows an ad first.
+Player.Presence = { default = Enum.PlayerPresence.Connected }
+
 local ANSWERS = {
 	IsInGroup = false,
 	IsInGroupAsync = false,

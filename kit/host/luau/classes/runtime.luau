@@ -3,6 +3,7 @@
 local api = import("api")
 local define = import("values/define")
 local signals = import("signal")
+local transfer = import("transfer")
 local tree = import("tree")
 local Enum = import("values/enums")
 
@@ -141,11 +142,27 @@ for name, whenDisabled in { Disabled = true, Enabled = false } do
 	}
 end
 
+-- The options of `SetAsync` and of `IncrementAsync`.
+local WriteOptions = {}
+
+function WriteOptions.SetMetadata(state: State, metadata: { [string]: any })
+	if type(metadata) ~= "table" then
+		api.raise("Unable to cast to Dictionary")
+	end
+	state.metadata = transfer.withinServer(state.world, metadata)
+end
+
+function WriteOptions.GetMetadata(state: State): { [string]: any }
+	return transfer.withinServer(state.world, state.metadata or {})
+end
+
 return {
 	BaseScript = BaseScript,
 	DataModel = DataModel,
+	DataStoreIncrementOptions = WriteOptions,
 	-- The features that this once turned on are always on.
 	DataStoreOptions = { SetExperimentalFeatures = define.nothing },
+	DataStoreSetOptions = WriteOptions,
 	RunService = RunService,
 	Workspace = Workspace,
 }

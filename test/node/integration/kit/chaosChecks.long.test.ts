@@ -122,7 +122,7 @@ test("only a wait on something that is still there counts as stuck", async () =>
 	const onSpawn = (body: string): string => `game.Players.PlayerAdded:Connect(function(player)
 		player.CharacterAdded:Connect(function(character) ${body} end)
 	end)`;
-	const afterLeave = `player.CharacterRemoving:Wait() task.wait(0.5)
+	const afterLeave = `player.CharacterRemoving:Wait() task.wait(1.5)
 		task.spawn(function() player:WaitForChild("leaderstats") end) character:WaitForChild("Humanoid")`;
 	const left = await searchGame(onSpawn(afterLeave), "", "--strict");
 	assert.equal(left.code, 0, left.output);
