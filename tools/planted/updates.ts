@@ -180,6 +180,7 @@ export const CORRECT_UPDATES: Readonly<Record<string, Update>> = {
 		} }],`,
 		],
 		['set("lastPlayed"', 'set("lastSeen"'],
+		["shown.lastPlayed", "shown.lastSeen"],
 	]),
 	"new players start with more coins (roblox-ts)": update("example", [
 		["START_COINS = 100", "START_COINS = 150"],
