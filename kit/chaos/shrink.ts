@@ -32,11 +32,17 @@ function kindOf({ violations }: Played): string {
 /**
  * Minimizes a failing game. Replays it without whole sources of injections, then without ever smaller chunks, and keeps
  * each removal that still breaks the same rule. Stops when nothing can be removed or `goesOn` returns false.
+ * `skipped` has the injections that `first` was already played without.
  */
-export function shrink<R extends Played>(first: R, goesOn: () => boolean, play: Play<R>): Shrunk<R> {
+export function shrink<R extends Played>(
+	first: R,
+	goesOn: () => boolean,
+	play: Play<R>,
+	skipped: ReadonlySet<string> = new Set(),
+): Shrunk<R> {
 	const kind = kindOf(first);
 	let report = first;
-	let spared: ReadonlySet<string> = new Set<string>();
+	let spared = skipped;
 	let games = 0;
 	const tryWithout = (names: ReadonlyArray<string>): boolean => {
 		games += 1;

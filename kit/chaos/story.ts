@@ -51,6 +51,16 @@ export class Story {
 		else if (isOfCommit(store, key)) this.committedAt = this.world.now();
 	}
 
+	/** Returns every version that servers have written under one of the game's keys, oldest first. */
+	public versionsOf(store: string, key: string): ReadonlyArray<StoredVersion> {
+		return this.stored.mapFiltered(({ place, version }) => (place === `${store}/${key}` ? version : undefined));
+	}
+
+	/** Returns true if a server that `isMeant` selects has written one of the game's keys. */
+	public hasStored(isMeant: (server: string | undefined) => boolean): boolean {
+		return this.stored.some(({ version }) => isMeant(version.writer));
+	}
+
 	/** Returns true if a write at or after `at` has changed the game's data, or may have decided a commit. */
 	public hasStoredSince(at: number): boolean {
 		return this.committedAt >= at || this.storedLines().some((line) => line.at >= at);

@@ -17,7 +17,7 @@ export interface Project {
 	/** This and all nested project files. */
 	readonly files: Array<string>;
 	/** The files and folders that it syncs, each with its path in the tree (`/Workspace/Map`). */
-	readonly mounts: Array<{ readonly path: string; readonly at: string }>;
+	readonly mounts: Array<{ readonly path: string; readonly at: string; readonly isOptional: boolean }>;
 	/** Rojo's `ignoreUnknownInstances`, by path in the tree. */
 	readonly keeps: Map<string, boolean>;
 }
@@ -52,7 +52,7 @@ export function readProject(named: string): Project {
 			const path = resolve(folder, typeof node.$path === "string" ? node.$path : node.$path.optional);
 			const nested = /\.project\.jsonc?$/.test(path) ? path : join(path, "default.project.json");
 			if (existsSync(nested) && !project.files.includes(nested)) visitFile(nested, at);
-			else project.mounts.push({ path, at });
+			else project.mounts.push({ path, at, isOptional: typeof node.$path !== "string" });
 		}
 		if (node.$ignoreUnknownInstances !== undefined) project.keeps.set(at, node.$ignoreUnknownInstances);
 		for (const [name, child] of Object.entries(node)) {

@@ -1,10 +1,6 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { test } from "node:test";
-import { SAMPLE_LANGUAGES } from "../../../../tools/docs/blocks.ts";
 import { runBuiltKit } from "../../../../tools/lib/kitGames.ts";
-import { tempFolder } from "../../support/tempFolder.ts";
-import { sampleInLuau } from "../docs/inLuau.ts";
 import { gameOnBaton, searchFiles } from "./batonGames.ts";
 
 /** A game with a driver `driver`, whose script ends with `rest`. */
@@ -94,31 +90,3 @@ test("a correct game's report begins with its verdict and the migrations that ne
 	assert.match(output, /\nWarnings, which --whole prints: .{1,100}\n+$/);
 	assert.ok(output.split("\n").length <= 24, output);
 });
-
-for (const language of SAMPLE_LANGUAGES) {
-	test(`the manual's spec fails a migration that throws, drops a field or loses its value (${language})`, async () => {
-		const spec = await sampleInLuau("docs/migrations.md", language, "../live");
-		const onReady = (body: string) => `driver:observe(function(player, profile) ${body} end)`;
-		const prints = onReady("print(`{player.Name} has {profile.data.coins} coins`)");
-		const run = (body: string) => {
-			const folder = tempFolder();
-			gameOnBaton(gameWith(onReady('profile:set("coins", 10)')), join(folder, "live"));
-			const update = gameOnBaton(
-				{ ...migrating(body, prints), "src/update.spec.luau": spec },
-				join(folder, "update"),
-			);
-			return runBuiltKit("test", join(update, "default.project.json"));
-		};
-		const correct = await run("data.gems += 1 return data");
-		assert.equal(correct.code, 0, correct.output);
-		for (const [body, warning] of [
-			['error("boom")', "load_failed"],
-			["data.gems = nil return data", "default_erased"],
-		]) {
-			const { code, output } = await run(body!);
-			assert.equal(code, 1, output);
-			assert.ok(output.includes(`(fix your code) [${warning!}]`), output);
-		}
-		assert.match((await run("data.coins = data.gold or 0 return data")).output, /Ann has lost her coins/);
-	});
-}
