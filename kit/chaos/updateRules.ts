@@ -23,7 +23,10 @@ export function brokenUpdateRules(scene: Scene, keys: StoredKeys): ReadonlyArray
 function abandonedRecords(scene: Scene): ReadonlyArray<Violation> {
 	const abandoned = scene.users.all.mapFiltered((user) => abandonedRecordOf(scene, user));
 	// One match may be chance, as with `Guild_1`.
-	return abandoned.size() > 1 ? [{ text: KEPT, detail: `No new server read ${abandoned.join(" or ")}.` }] : [];
+	if (abandoned.size() < 2) return [];
+	return [
+		{ text: KEPT, detail: `No new server read ${abandoned.join(" or ")}. Keep the store's name and its keys.` },
+	];
 }
 
 /** Returns a key that old servers have written for a user, if new servers have asked for none of those keys. */

@@ -32,7 +32,7 @@ async function checkReady(project: Project): Promise<void> {
 	const lacking = missing.find(({ path }) => !isOutput(path));
 	if (lacking !== undefined)
 		throw new StepFailure(
-			`The live version lacks ${shown(lacking.path)}, which its project syncs. Install its packages in ${folder}, as with "npm install" or "wally install", or copy in the file that it was published with.`,
+			`The live version lacks ${shown(lacking.path)}, which its project syncs. Install its packages in ${folder}, as with "npm install" or "wally install", or copy that file or folder there.`,
 		);
 	const unbuilt = typeScript.find((game) => missing.length > 0 || !isCompiled(game, project.file));
 	if (unbuilt !== undefined)

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { join } from "node:path";
 import { test } from "node:test";
 import { runBuiltKit } from "../../../../tools/lib/kitGames.ts";
 import { gameOnBaton, searchFiles } from "./batonGames.ts";

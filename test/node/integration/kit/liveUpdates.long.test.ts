@@ -118,8 +118,14 @@ test("a bug that the live version has by itself passes, and the verdict says tha
 	const script = 'driver:observe(function(_, profile) profile:increment("gold", 1) end)';
 	const { code, output } = await rehearse({ script, chaos: OWN_GOLD }, { chaos: OWN_GOLD }, 4);
 	assert.equal(code, 0, output);
-	assert.match(output, /^4 games.*the update broke no rule; left out: 4 games\n\nLittle was checked.*\nRemove/);
-	assert.match(output, /Also broken without the update, in 4 of 4 games: gold is kept\n.*--seed 1 --trace/);
+	assert.match(
+		output,
+		/^4 games.*the update broke no rule; left out: 4 games\n\nLittle was checked.*\n.*remove the action/,
+	);
+	assert.match(
+		output,
+		/Also broken without the update, in 4 of 4 games: gold is kept\n.*live\/src\/chaos\.luau:\d+: Player_\d\n.*--seed 1 --trace/,
+	);
 });
 
 test("a bug of the live version does not hide another rule that only the update breaks", async () => {
