@@ -83,6 +83,21 @@ function isSameDependent(member: ts.Node, today: ts.Declaration): boolean {
 	return isDependent && today.members.some((other) => other.getText() === member.getText());
 }
 
+/**
+ * Whether a function that mentions conditional types of its own file is as it was, and those are too. TypeScript does not
+ * find it assignable to a copy of itself.
+ */
+function isSameConditional(node: ts.Declaration, today: ts.Declaration): boolean {
+	const conditionalsOf = (declaration: ts.Declaration): Array<string> =>
+		declaration
+			.getSourceFile()
+			.statements.filter(ts.isTypeAliasDeclaration)
+			.filter(({ name, type }) => ts.isConditionalTypeNode(type) && declaration.getText().includes(name.text))
+			.map((alias) => alias.getText());
+	const before = conditionalsOf(node).join();
+	return before !== "" && before === conditionalsOf(today).join() && node.getText() === today.getText();
+}
+
 /** Returns the claims for one export. `was` and `now` name it in the two packages. */
 function claimsOf(
 	name: string,
@@ -97,6 +112,7 @@ function claimsOf(
 		// A function that ignores an argument is assignable, yet refuses a call with it.
 		[label, `Arity<${before}>`, `Arity<${after}>`],
 	];
+	if (ts.isFunctionDeclaration(node) && isSameConditional(node, today)) return [];
 	if (ts.isFunctionDeclaration(node) || ts.isVariableDeclaration(node))
 		return value(name, `typeof ${was}`, `typeof ${now}`);
 	const type = node as ts.ClassDeclaration | ts.InterfaceDeclaration | ts.TypeAliasDeclaration;
