@@ -57,6 +57,7 @@ export const rejoining: ReadonlyArray<RuleMutant> = [
 	{
 		name: "a release leaves no stamp",
 		rules: ["4.3"],
+		scriptedOnly: "a rejoin then loads the stored record instead of resuming its session",
 		breaks: writesRecord((wanted) => ({ ...wanted, Meta: { ...wanted.Meta, ReleasedToken: undefined } })),
 	},
 	{

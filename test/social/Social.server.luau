@@ -1,4 +1,5 @@
 -- Adds what crosses servers to the game of test/economy: pets by mail, a clan's bank, and a counter of visits.
+-- Only rehearsals of updates play it. Those have no exploiters, so the remotes trust their arguments.
 
 local Baton = require(script.Parent.Baton)
 local Data = require(script.Parent.Data)
