@@ -14,6 +14,11 @@ interface Mishap {
 /** The prefix that distinguishes the injection sources of faults from those of player actions. */
 export const MISHAP = "mishap: ";
 
+/** Returns true for the injection source of a fault or forgery. */
+export function isMishap(source: string): boolean {
+	return source.sub(1, MISHAP.size()) === MISHAP;
+}
+
 const DATA = { service: "DataStore" } as const;
 
 const mishaps: ReadonlyArray<(random: SeededRandom) => Mishap> = [
